@@ -23,7 +23,7 @@ Deno.test("docsFindings() finds nothing in this repository", async () => {
 });
 
 Deno.test("docCommentFindings() finds exported functions without a doc comment", () => {
-  const path = "src/plan/a.ts";
+  const path = "src/spec/a.ts";
   const text = [
     "export function bare(): void {}",
     "// no doc comment",
@@ -32,9 +32,9 @@ Deno.test("docCommentFindings() finds exported functions without a doc comment",
     "export async function empty(): Promise<void> {}",
   ].join("\n");
   assert.deepEqual(places(docCommentFindings([{ path, text }])), [
-    "src/plan/a.ts:1 [doc-comment]",
-    "src/plan/a.ts:3 [doc-comment]",
-    "src/plan/a.ts:5 [doc-comment]",
+    "src/spec/a.ts:1 [doc-comment]",
+    "src/spec/a.ts:3 [doc-comment]",
+    "src/spec/a.ts:5 [doc-comment]",
   ]);
 });
 
@@ -64,9 +64,9 @@ Deno.test("docCommentFindings() ignores documented and internal functions, and c
     "function inner(): void {}",
     "export const number = 1;",
   ].join("\n");
-  assert.deepEqual(docCommentFindings([{ path: "src/plan/a.ts", text }]), []);
+  assert.deepEqual(docCommentFindings([{ path: "src/spec/a.ts", text }]), []);
   const bare = "export function bare(): void {}";
-  assert.deepEqual(docCommentFindings([{ path: "src/plan/a_test.ts", text: bare }]), []);
+  assert.deepEqual(docCommentFindings([{ path: "src/spec/a_test.ts", text: bare }]), []);
 });
 
 Deno.test("referenceFindings() finds missing, outdated and obsolete pages", () => {
@@ -89,12 +89,12 @@ Deno.test("referenceFindings() finds missing, outdated and obsolete pages", () =
 
 Deno.test("linkFindings() finds broken links", () => {
   const files = [
-    { path: "src/plan/plan.ts", text: "" },
+    { path: "src/spec/spec.ts", text: "" },
     { path: "docs/other.md", text: "# A heading, with `code`\n\n# Twice\n\n# Twice\n" },
     {
       path: "docs/page.md",
       text: [
-        "[a](other.md) [b](../src/plan/plan.ts) [c](../src/) [d](https://example.com/x.md)",
+        "[a](other.md) [b](../src/spec/spec.ts) [c](../src/) [d](https://example.com/x.md)",
         "[e](other.md#a-heading-with-code) [f](other.md#twice-1) [g](#own)",
         "",
         "# Own",
@@ -239,15 +239,15 @@ Deno.test("forbiddenTextFindings() ignores paths on nodes, examples and relative
 Deno.test("sizeFindings() finds long functions in TypeScript and bash", () => {
   const body = "  a;\n".repeat(49);
   const files = [
-    { path: "src/plan/a.ts", text: `function long() {\n${body}}\n` },
-    { path: "src/plan/b.ts", text: `const b = {\n method() {\n${body} }\n};\n` },
-    { path: "src/plan/c.ts", text: `const long = () => {\n${body}};\n` },
+    { path: "src/spec/a.ts", text: `function long() {\n${body}}\n` },
+    { path: "src/spec/b.ts", text: `const b = {\n method() {\n${body} }\n};\n` },
+    { path: "src/spec/c.ts", text: `const long = () => {\n${body}};\n` },
     { path: "templates/d.sh.eta", text: `\nlong() { # what\n${body}}\n` },
   ];
   assert.deepEqual(places(sizeFindings(files)), [
-    "src/plan/a.ts:1 [function-size]",
-    "src/plan/b.ts:2 [function-size]",
-    "src/plan/c.ts:1 [function-size]",
+    "src/spec/a.ts:1 [function-size]",
+    "src/spec/b.ts:2 [function-size]",
+    "src/spec/c.ts:1 [function-size]",
     "templates/d.sh.eta:2 [function-size]",
   ]);
 });
@@ -256,7 +256,7 @@ Deno.test("sizeFindings() ignores functions at the limit, and other folders", ()
   const body = "  a;\n".repeat(48);
   assert.deepEqual(
     sizeFindings([
-      { path: "src/plan/a.ts", text: `function short() {\n${body}}\n` },
+      { path: "src/spec/a.ts", text: `function short() {\n${body}}\n` },
       { path: "templates/b.sh", text: `short() {\n${body}}\nother() { :; }\n${body}` },
       { path: "scripts/c.ts", text: "a;\n".repeat(250) },
       { path: "docs/d.md", text: "a\n".repeat(300) },

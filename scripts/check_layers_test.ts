@@ -19,7 +19,7 @@ Deno.test("layerFindings() finds nothing in this repository", async () => {
   assert.deepEqual(layerFindings(files), []);
 });
 
-const order = ["definition", "plan", "assets", "runs", "cluster", "operations"];
+const order = ["definition", "spec", "assets", "runs", "cluster", "operations"];
 
 Deno.test("layerFindings() allows imports from lower layers only", () => {
   order.forEach((from, position) => {
@@ -50,7 +50,7 @@ Deno.test("layerFindings() forbids one command to import another", () => {
   assert.deepEqual(rules("pack/run_pack.ts", "../certs/run_certs_list.ts"), ["commands"]);
   assert.deepEqual(rules("access/ssh_command.ts", "./kubeconfig_command.ts"), ["commands"]);
   assert.deepEqual(rules("access/ssh_command.ts", "./find_host.ts"), []);
-  assert.deepEqual(rules("apply_command.ts", "../session/run_change.ts"), []);
+  assert.deepEqual(rules("apply_command.ts", "../session/run_plan.ts"), []);
 });
 
 /** The rules that one import breaks. Both paths start in `src/`. */
@@ -100,13 +100,13 @@ Deno.test("layerFindings() keeps the logic of a feature away from the command li
 
 Deno.test("layerFindings() reports a circle once, with the files in it", () => {
   const files = [
-    { path: "src/plan/a.ts", text: 'import { b } from "./b.ts";' },
-    { path: "src/plan/b.ts", text: 'import type { C } from "./c.ts";' },
-    { path: "src/plan/c.ts", text: 'import { a } from "./a.ts";' },
-    { path: "src/plan/d.ts", text: 'import { a } from "./a.ts"; import { b } from "./b.ts";' },
+    { path: "src/spec/a.ts", text: 'import { b } from "./b.ts";' },
+    { path: "src/spec/b.ts", text: 'import type { C } from "./c.ts";' },
+    { path: "src/spec/c.ts", text: 'import { a } from "./a.ts";' },
+    { path: "src/spec/d.ts", text: 'import { a } from "./a.ts"; import { b } from "./b.ts";' },
   ];
   assert.deepEqual(layerFindings(files).map(formatFinding), [
-    "1 [circles] imports itself: src/plan/a.ts → src/plan/b.ts → src/plan/c.ts → src/plan/a.ts",
+    "1 [circles] imports itself: src/spec/a.ts → src/spec/b.ts → src/spec/c.ts → src/spec/a.ts",
   ]);
 });
 
@@ -125,8 +125,8 @@ Deno.test("layerFindings() allows only main to import adapters", () => {
   assert.deepEqual(findingsIn("src/cli/commands/b.ts", 'import "../../adapters/a.ts";'), [
     "1 [layers] cli/commands must not import adapters: src/adapters/a.ts",
   ]);
-  assert.deepEqual(findingsIn("src/adapters/b.ts", 'import "../plan/a.ts";'), [
-    "1 [layers] adapters must not import plan: src/plan/a.ts",
+  assert.deepEqual(findingsIn("src/adapters/b.ts", 'import "../spec/a.ts";'), [
+    "1 [layers] adapters must not import spec: src/spec/a.ts",
   ]);
   assert.deepEqual(findingsIn("src/cli/program.ts", 'import "../../main.ts";'), [
     "1 [layers] cli must not import main: main.ts",
@@ -135,16 +135,16 @@ Deno.test("layerFindings() allows only main to import adapters", () => {
 
 Deno.test("layerFindings() checks imports of types and dynamic imports, and reports their lines", () => {
   const forms = [
-    'import type { A } from "../plan/a.ts";',
-    'import type { A } from "../plan/a.ts";',
-    'type A = import("../plan/a.ts").A;',
-    'const a = await import("../plan/a.ts");',
-    'import "../plan/a.ts";',
+    'import type { A } from "../spec/a.ts";',
+    'import type { A } from "../spec/a.ts";',
+    'type A = import("../spec/a.ts").A;',
+    'const a = await import("../spec/a.ts");',
+    'import "../spec/a.ts";',
   ];
   for (const form of forms) {
     assert.deepEqual(
       findingsIn("src/definition/b.ts", `// a comment\n\n${form}`),
-      ["3 [layers] definition must not import plan: src/plan/a.ts"],
+      ["3 [layers] definition must not import spec: src/spec/a.ts"],
       form,
     );
   }
@@ -152,7 +152,7 @@ Deno.test("layerFindings() checks imports of types and dynamic imports, and repo
 
 Deno.test("layerFindings() ignores comments and strings", () => {
   const text =
-    '// import "../plan/a.ts"; Deno.exit()\nconst a = \'import "../plan/a.ts"; Deno.exit()\';';
+    '// import "../spec/a.ts"; Deno.exit()\nconst a = \'import "../spec/a.ts"; Deno.exit()\';';
   assert.deepEqual(findingsIn("src/definition/b.ts", text), []);
 });
 
@@ -185,7 +185,7 @@ Deno.test("layerFindings() requires a layer for every file, and rejects imports 
 Deno.test("layerFindings() restricts each library to one folder", () => {
   const places: readonly [string, string, string][] = [
     ["commander", "src/cli/commands/b.ts", "src/operations/b.ts"],
-    ["@commander-js/extra-typings", "src/cli/program.ts", "src/plan/b.ts"],
+    ["@commander-js/extra-typings", "src/cli/program.ts", "src/spec/b.ts"],
     ["@inquirer/confirm", "src/adapters/b.ts", "src/cli/program.ts"],
     ["ssh2", "src/adapters/ssh2/b.ts", "src/adapters/b.ts"],
     ["npm:ssh2@1.17.0", "src/adapters/ssh2/b.ts", "src/ssh/b.ts"],
@@ -195,7 +195,7 @@ Deno.test("layerFindings() restricts each library to one folder", () => {
     assert.deepEqual(findingsIn(home, `import "${library}";`), []);
     assert.match(findingsIn(elsewhere, `import "${library}";`).join(), /^1 \[libraries\]/);
   }
-  assert.deepEqual(findingsIn("src/plan/b.ts", 'import "ssh2-other";'), []);
+  assert.deepEqual(findingsIn("src/spec/b.ts", 'import "ssh2-other";'), []);
 });
 
 Deno.test("layerFindings() allows parsers only in src/formats", () => {
@@ -214,7 +214,7 @@ Deno.test("layerFindings() allows parsers only in src/formats", () => {
     assert.deepEqual(findingsIn("src/formats/b.ts", code), []);
     assert.match(findingsIn("src/cli/output/b.ts", code).join(), /^1 \[parsers\]/, code);
   }
-  assert.deepEqual(findingsIn("src/plan/b.ts", 'import { isMap, type Lexer } from "yaml";'), []);
+  assert.deepEqual(findingsIn("src/spec/b.ts", 'import { isMap, type Lexer } from "yaml";'), []);
 });
 
 Deno.test("layerFindings() allows access to the outside only in adapters, cli and main", () => {
@@ -240,9 +240,9 @@ Deno.test("layerFindings() allows access to the outside only in adapters, cli an
   }
 });
 
-Deno.test("layerFindings() rejects the clock and random numbers in definition and plan", () => {
+Deno.test("layerFindings() rejects the clock and random numbers in definition and spec", () => {
   for (const effect of ["Date.now();", "new Date();", "Math.random();", "crypto.subtle;"]) {
-    for (const layer of ["definition", "plan"]) {
+    for (const layer of ["definition", "spec"]) {
       assert.match(findingsIn(`src/${layer}/b.ts`, effect).join(), /^1 \[effects\]/, effect);
     }
     assert.deepEqual(findingsIn("src/assets/b.ts", effect), []);
@@ -256,14 +256,14 @@ Deno.test("layerFindings() ignores a module's own names, even if they look like 
     "a.process(); const b = { Deno: 1 };",
     "new Date(0); Math.min(1, 2);",
   ];
-  for (const text of own) assert.deepEqual(findingsIn("src/plan/b.ts", text), [], text);
+  for (const text of own) assert.deepEqual(findingsIn("src/spec/b.ts", text), [], text);
 });
 
 Deno.test("layerFindings() rejects barrel files and default exports", () => {
   for (const text of ['export * from "./a.ts";', 'export { a } from "./a.ts";']) {
-    assert.match(findingsIn("src/plan/b.ts", text).join(), /^1 \[barrel\]/);
+    assert.match(findingsIn("src/spec/b.ts", text).join(), /^1 \[barrel\]/);
   }
-  assert.match(findingsIn("src/plan/b.ts", "\nexport default 1;").join(), /^2 \[default-export\]/);
+  assert.match(findingsIn("src/spec/b.ts", "\nexport default 1;").join(), /^2 \[default-export\]/);
 });
 
 Deno.test("layerFindings() keeps test folders out of shared helpers, and the lab out of deno test", () => {

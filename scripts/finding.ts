@@ -12,7 +12,7 @@ export interface Finding {
   readonly message: string;
 }
 
-/** Prints one line per finding: `src/plan/x.ts:3: [layers] ...`. @returns the exit code */
+/** Prints one line per finding: `src/spec/x.ts:3: [layers] ...`. @returns the exit code */
 export function reportFindings(checked: string, findings: readonly Finding[]): number {
   for (const { path, line, rule, message } of findings) {
     printLine(`${path}:${line}: [${rule}] ${message}`);

@@ -1,5 +1,5 @@
 # The ports that pod networks need between nodes, with hakube's settings. A test compares this list with
-# src/plan/network/.
+# src/spec/network/.
 
 locals {
   known_pod_network_ports = {

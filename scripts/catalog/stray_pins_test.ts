@@ -29,8 +29,8 @@ Deno.test("strayPins() finds each kind of pin in a module", () => {
   };
   for (const [expression, kind] of Object.entries(expressions)) {
     const text = `const value = ${expression};`;
-    assert.equal(kinds("src/plan/new.ts", text), kind, text);
-    assert.equal(kinds("src/plan/new_test.ts", text) + kinds("src/catalog/helm.ts", text), "");
+    assert.equal(kinds("src/spec/new.ts", text), kind, text);
+    assert.equal(kinds("src/spec/new_test.ts", text) + kinds("src/catalog/helm.ts", text), "");
   }
 });
 
@@ -56,5 +56,5 @@ Deno.test("strayPins() accepts comments, examples, limits, labels and addresses"
     const key = { example: "${sum}", hint: "write a version such as 1.2.3" };
     const others = ["https://mirror.example/a", "10.32.0.0/12", "kubernetes.io/role:NoSchedule"];
     const server = \`https://\${host}:6443\`;`;
-  assert.equal(kinds("src/plan/new.ts", text), "");
+  assert.equal(kinds("src/spec/new.ts", text), "");
 });

@@ -3,7 +3,7 @@ import { definitionPage } from "../../src/cli/reference/pages/definition_page.ts
 import { exitCodesPage } from "../../src/cli/reference/pages/exit_codes_page.ts";
 import { listKeys } from "../../src/definition/keys/list_keys.ts";
 import { exitCodes } from "../../src/errors.ts";
-import { releaseCatalog } from "../../src/plan/release_catalog.ts";
+import { releaseCatalog } from "../../src/spec/release_catalog.ts";
 import { commandsReference } from "./commands_reference.ts";
 import { jsonReference } from "./json_reference.ts";
 import { joinEqualRows, markdownPage, table } from "./markdown.ts";

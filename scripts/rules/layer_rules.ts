@@ -35,7 +35,7 @@ const floors: readonly Readonly<Record<string, readonly string[]>>[] = [
   },
   { catalog: ["src/catalog/"], formats: [parsersHome], git: ["src/git/"] },
   { definition: ["src/definition/"] },
-  { plan: ["src/plan/"] },
+  { spec: ["src/spec/"] },
   { assets: ["src/assets/", "src/earlier/"] },
   {
     kubeconfig: ["src/kubeconfig/"],
@@ -213,7 +213,7 @@ function mayHaveEffects(room: Room): boolean {
 
 function nameFindings(room: Room, { names }: ModuleSyntax, report: Report): Finding[] {
   if (mayHaveEffects(room)) return [];
-  const isPure = ["definition", "plan", "features/migrate"].includes(room.name);
+  const isPure = ["definition", "spec", "features/migrate"].includes(room.name);
   return names.flatMap(({ name, line }) => {
     const reason = forbiddenName(name, isPure);
     return reason === undefined ? [] : [report(line, "effects", `${room.name} ${reason}: ${name}`)];

@@ -5,12 +5,12 @@ import { etcdSha256 } from "../../src/catalog/etcd.ts";
 import { earlierHelms } from "../../src/catalog/helm.ts";
 import { releases } from "../../src/catalog/kubernetes.ts";
 import { presetPins } from "../../src/catalog/presets.ts";
+import { cloudControllerManagers } from "../../src/spec/cloud/cloud_files.ts";
+import { allReleases, networkProviders } from "../../src/spec/network/network_providers.ts";
 import { checkDefinitionText } from "../../src/workspace/load_definition.ts";
 import type { ClusterDefinition } from "../../src/definition/cluster_definition.ts";
 import type { ComponentVersions } from "../../src/definition/known_releases.ts";
 import { presetEntries, presetNames } from "../../src/definition/presets/presets.ts";
-import { cloudControllerManagers } from "../../src/plan/cloud/cloud_files.ts";
-import { allReleases, networkProviders } from "../../src/plan/network/network_providers.ts";
 
 /**
  * Definitions that together use every pin of the catalog. So the checks see the same downloads as nodes do.

@@ -2,20 +2,20 @@ import type { Architecture } from "../../src/catalog/etcd.ts";
 import { releases } from "../../src/catalog/kubernetes.ts";
 import type { ClusterDefinition, Mirror } from "../../src/definition/cluster_definition.ts";
 import { compareVersions } from "../../src/definition/version.ts";
-import { packageSources } from "../../src/plan/package_sources.ts";
-import type { ClusterPlan } from "../../src/plan/plan.ts";
-import { planCluster } from "../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../src/spec/cluster_spec.ts";
+import { packageSources } from "../../src/spec/package_sources.ts";
 import {
   type ContainerImage,
   type Download,
   imageLocation,
-  plannedSources,
-} from "../../src/plan/sources/planned_sources.ts";
+  neededSources,
+} from "../../src/spec/sources/needed_sources.ts";
 import {
   systemRepositories,
   type SystemRepository,
-} from "../../src/plan/sources/system_repositories.ts";
-import type { System } from "../../src/plan/sources/systems.ts";
+} from "../../src/spec/sources/system_repositories.ts";
+import type { System } from "../../src/spec/sources/systems.ts";
+import type { ClusterSpec } from "../../src/spec/spec.ts";
 
 /** The machines for which the sources must be complete. */
 export interface Scope {
@@ -57,17 +57,17 @@ export interface PackagesCheck extends SystemRepository {
 
 export type SourceCheck = FileCheck | ImageCheck | KeyCheck | PackagesCheck;
 
-/** Turns the plans of these definitions into checks, each once. */
+/** Turns the specs of these definitions into checks, each once. */
 export function sourceChecks(
   definitions: readonly ClusterDefinition[],
   scope: Scope,
 ): SourceCheck[] {
-  const checks = definitions.map((definition) => planCluster(definition)).flatMap((plan) => {
-    const { files, images } = plannedSources(plan);
+  const checks = definitions.map((definition) => clusterSpec(definition)).flatMap((spec) => {
+    const { files, images } = neededSources(spec);
     return scope.architectures.flatMap((architecture) => [
-      ...scope.systems.flatMap((system) => repositoryChecks(plan, system, architecture)),
+      ...scope.systems.flatMap((system) => repositoryChecks(spec, system, architecture)),
       ...fileChecks(files, architecture),
-      ...images.map((image) => imageCheck(image, plan.definition, architecture)),
+      ...images.map((image) => imageCheck(image, spec.definition, architecture)),
     ]);
   });
   return [...new Map(checks.map((check) => [JSON.stringify(check), check])).values()];
@@ -79,7 +79,7 @@ function fileChecks(files: readonly Download[], wanted: Architecture): FileCheck
       return [{ kind: "file", url, mirror, sha256, ...lookup && { lookup } }];
     }
     if (files.some((other) => other.what === what && other.architecture === wanted)) return [];
-    // The plan leaves out an archive without a checksum.
+    // The spec leaves out an archive without a checksum.
     const missing = url.replace(/\w+(?=\.tar\.gz$)/, wanted);
     return [{ kind: "file", url: missing, mirror, sha256: undefined }];
   });
@@ -96,7 +96,7 @@ function imageCheck(
 }
 
 function repositoryChecks(
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   system: System,
   wanted: Architecture,
 ): SourceCheck[] {

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { releases } from "../../src/catalog/kubernetes.ts";
 import { preflightChecks } from "../../src/preflight/preflight_checks.ts";
+import { systems } from "../../src/spec/sources/systems.ts";
 import { catalogPins, pinsIn } from "../catalog/read_catalog.ts";
 import { defaultDefinitions } from "./default_definitions.ts";
 import { sourceChecks } from "./source_checks.ts";
 import { uncheckedPins } from "./unchecked_pins.ts";
-import { systems } from "../../src/plan/sources/systems.ts";
 
 const architectures = ["amd64", "arm64"] as const;
 const checks = sourceChecks(await defaultDefinitions(), { architectures, systems });

@@ -2,11 +2,12 @@ import { dirname, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { denoClock } from "../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../src/adapters/deno_files.ts";
+import { clusterSpec } from "../../src/spec/cluster_spec.ts";
+import { neededSources } from "../../src/spec/sources/needed_sources.ts";
+import { systems } from "../../src/spec/sources/systems.ts";
 import { loadDefinition } from "../../src/workspace/load_definition.ts";
 import { allNodes, type ClusterDefinition } from "../../src/definition/cluster_definition.ts";
 import { DefinitionError } from "../../src/errors.ts";
-import { planCluster } from "../../src/plan/plan_cluster.ts";
-import { plannedSources } from "../../src/plan/sources/planned_sources.ts";
 import { catalogPins } from "../catalog/read_catalog.ts";
 import { printLine } from "../print_line.ts";
 import { defaultDefinitions } from "./default_definitions.ts";
@@ -14,7 +15,6 @@ import { runChecks } from "./run_checks.ts";
 import { reason } from "./source_error.ts";
 import { type SourceCheck, sourceChecks } from "./source_checks.ts";
 import { uncheckedPins } from "./unchecked_pins.ts";
-import { systems } from "../../src/plan/sources/systems.ts";
 
 const usage =
   `Checks that the packages, keys, files and images that nodes download exist and are correct.
@@ -54,7 +54,7 @@ async function checkSources(args: readonly string[]): Promise<number> {
   for (const pin of uncheckedPins(pins, checks)) {
     findings.push({ severity: "problem", message: `${pin}: no default definition uses it` });
   }
-  const unknown = own === undefined ? [] : plannedSources(planCluster(own)).unknown;
+  const unknown = own === undefined ? [] : neededSources(clusterSpec(own)).unknown;
   for (const what of unknown) printLine(`note: not checked: ${what}`);
   for (const { severity, message } of findings) printLine(`${severity}: ${message}`);
   const problems = findings.filter(({ severity }) => severity === "problem").length;

@@ -1,4 +1,4 @@
-import { assetPaths } from "../plan/plan.ts";
+import { assetPaths } from "../spec/spec.ts";
 import { readClusterRecord } from "./cluster_record.ts";
 import { sha256 } from "./digest.ts";
 import { parseEncryptionKeys } from "./encryption_keys.ts";
@@ -22,13 +22,13 @@ export interface AcceptedKeys {
 
 /** Reads which keys the masters must have, according to the assets. */
 export async function readAcceptedKeys(
-  { plan, directory, ports }: Omit<SharedKeyOptions, "ports"> & {
+  { spec, directory, ports }: Omit<SharedKeyOptions, "ports"> & {
     readonly ports: Pick<SharedKeyOptions["ports"], "files">;
   },
 ): Promise<AcceptedKeys[]> {
   const secrets = new NewSecrets(ports.files, directory);
   const record = await readClusterRecord(ports.files, directory);
-  const cas = plan.cas.map(async ({ name, certificatePath, keyPath }): Promise<AcceptedKeys> => {
+  const cas = spec.cas.map(async ({ name, certificatePath, keyPath }): Promise<AcceptedKeys> => {
     const text = await secrets.readCurrent(certificatePath);
     const newKey = await secrets.read(keyPath);
     const first = splitCertificates(text).slice(0, 1);
@@ -36,7 +36,7 @@ export async function readAcceptedKeys(
     const keys = { kind: name, digests: pemEntries(text).map(sha256), hasSwitched };
     return record?.recovery && name !== "kubernetes" ? { ...keys, replacesLost: true } : keys;
   });
-  const encryption = plan.definition.encryptionAtRest ? [encryptionKeys(secrets)] : [];
+  const encryption = spec.definition.encryptionAtRest ? [encryptionKeys(secrets)] : [];
   const all = await Promise.all([...cas, serviceAccountKeys(secrets), ...encryption]);
   return all.filter(({ digests }) => digests.length > 0);
 }

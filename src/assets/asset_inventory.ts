@@ -1,6 +1,6 @@
-import { assetPaths, type ClusterPlan, scriptPath, sshKeyPath } from "../plan/plan.ts";
-import { mirrorAssets } from "../plan/site/pack_mirror.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
+import { mirrorAssets } from "../spec/site/pack_mirror.ts";
+import { assetPaths, type ClusterSpec, scriptPath, sshKeyPath } from "../spec/spec.ts";
 import { sealedPaths } from "./sealed/sealed_paths.ts";
 
 /** A file that `render` manages in the assets directory. */
@@ -26,7 +26,7 @@ export const directoryMode = 0o700;
  * Lists all files of the assets, except for the manifest and those that only `install` writes.
  * @param shared the paths of the library, which depend on the hakube that renders
  */
-export function assetInventory(plan: ClusterPlan, shared: readonly string[] = []): AssetFile[] {
+export function assetInventory(spec: ClusterSpec, shared: readonly string[] = []): AssetFile[] {
   const file = (path: string, kind: AssetFile["kind"], mode: AssetFile["mode"]) => ({
     path,
     kind,
@@ -34,30 +34,30 @@ export function assetInventory(plan: ClusterPlan, shared: readonly string[] = []
   });
   return [
     file(assetPaths.gitignore, "note", publicMode),
-    ...(plan.definition.recipients.length === 0
+    ...(spec.definition.recipients.length === 0
       ? []
       : [file(sealedPaths.attributes, "note", publicMode)]),
     file(assetPaths.serviceAccountKey, "source", secretMode),
     file(assetPaths.serviceAccountPublicKey, "derived", publicMode),
     file(assetPaths.encryptionKey, "source", secretMode),
-    ...plan.cas.flatMap((ca) => [
+    ...spec.cas.flatMap((ca) => [
       file(ca.keyPath, "source", secretMode),
       file(ca.certificatePath, "source", publicMode),
     ]),
-    ...plan.certificates.flatMap((certificate) => [
+    ...spec.certificates.flatMap((certificate) => [
       file(certificate.keyPath, "derived", secretMode),
       file(certificate.certificatePath, "derived", publicMode),
     ]),
-    ...(plan.definition.pack === undefined ? [] : [
+    ...(spec.definition.pack === undefined ? [] : [
       file(mirrorAssets.caKey, "source", secretMode),
       file(mirrorAssets.ca, "derived", publicMode),
       file(mirrorAssets.password, "source", secretMode),
     ]),
     ...shared.map((path) => file(path, "shared", publicMode)),
-    ...plan.nodes.flatMap(({ node: { nodeName } }) => [
-      file(sshKeyPath(plan.definition, nodeName), "source", secretMode),
-      file(`${sshKeyPath(plan.definition, nodeName)}.pub`, "derived", publicMode),
-      file(scriptPath(plan.definition, nodeName), "script", publicMode),
+    ...spec.nodes.flatMap(({ node: { nodeName } }) => [
+      file(sshKeyPath(spec.definition, nodeName), "source", secretMode),
+      file(`${sshKeyPath(spec.definition, nodeName)}.pub`, "derived", publicMode),
+      file(scriptPath(spec.definition, nodeName), "script", publicMode),
     ]),
   ];
 }

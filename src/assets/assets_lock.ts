@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { AssetsError } from "../errors.ts";
-import { assetPaths } from "../plan/plan.ts";
 import type { Clock, Files, Lock } from "../ports.ts";
+import { assetPaths } from "../spec/spec.ts";
 
 /**
  * Takes the lock of an assets directory, which must exist. It is required for writing there.

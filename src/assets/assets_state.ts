@@ -1,8 +1,8 @@
 import { join, posix } from "node:path";
 import { allNodes } from "../definition/cluster_definition.ts";
+import { assetPaths, type ClusterSpec } from "../spec/spec.ts";
 import { listNames } from "../text.ts";
 import { AssetsError } from "../errors.ts";
-import { assetPaths, type ClusterPlan } from "../plan/plan.ts";
 import type { Files } from "../ports.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
 import { assetsOption } from "./asset_inventory.ts";
@@ -30,7 +30,7 @@ export async function readAssetsState(files: Files, directory: string): Promise<
 /** @throws AssetsError if the assets belong to a cluster with another name, or with none of the addresses */
 export function assertSameCluster(
   { manifest, cluster }: AssetsState,
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   directory: string,
 ): void {
   const name = (cluster ?? manifest)?.clusterName;
@@ -87,7 +87,7 @@ export const gitignoreTitle =
 export async function assertNoForeignFiles(
   files: Pick<Files, "read" | "stat" | "list">,
   directory: string,
-  { cas }: ClusterPlan,
+  { cas }: ClusterSpec,
 ): Promise<void> {
   for (const path of [assetPaths.manifest, assetPaths.cluster]) {
     if (await files.stat(join(directory, path)) !== undefined) return;

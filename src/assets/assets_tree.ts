@@ -1,8 +1,8 @@
 import { dirname, join } from "node:path";
 import { mapLimit } from "../concurrency.ts";
 import { AssetsError } from "../errors.ts";
-import { assetPaths } from "../plan/plan.ts";
 import { type Files, temporaryNamePrefix } from "../ports.ts";
+import { assetPaths } from "../spec/spec.ts";
 import { directoryMode, fileConcurrency } from "./asset_inventory.ts";
 import { localPaths } from "./local_paths.ts";
 

@@ -1,8 +1,8 @@
 import { mapLimit } from "../concurrency.ts";
 import { certificateBlocks } from "../definition/certificates.ts";
 import { AssetsError } from "../errors.ts";
-import type { CAName, CAPlan, CertificatePlan, ClusterPlan } from "../plan/plan.ts";
 import type { Ports } from "../ports.ts";
+import type { CAName, CASpec, CertificateSpec, ClusterSpec } from "../spec/spec.ts";
 import { fileConcurrency, publicMode, secretMode } from "./asset_inventory.ts";
 import type { AssetWriter } from "./asset_writer.ts";
 import { sha256 } from "./digest.ts";
@@ -46,17 +46,17 @@ export interface StoredCAs {
  */
 export async function ensureCAs(
   secrets: SecretStore,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   ports: Pick<Ports, "clock" | "random">,
 ): Promise<StoredCAs> {
   const byName = new Map<CAName, StoredCA>();
   const warnings: string[] = [];
-  for (const caPlan of plan.cas) {
-    const ca = await ensureCA(secrets, caPlan, ports);
-    byName.set(caPlan.name, ca);
+  for (const caSpec of spec.cas) {
+    const ca = await ensureCA(secrets, caSpec, ports);
+    byName.set(caSpec.name, ca);
     warnings.push(
-      ...caWarnings(ca.details, caPlan, secrets.writer, ports.clock.now()),
-      ...await chainWarnings(ca, caPlan, secrets.writer),
+      ...caWarnings(ca.details, caSpec, secrets.writer, ports.clock.now()),
+      ...await chainWarnings(ca, caSpec, secrets.writer),
     );
   }
   return { byName, warnings };
@@ -64,50 +64,50 @@ export async function ensureCAs(
 
 async function ensureCA(
   secrets: SecretStore,
-  plan: CAPlan,
+  spec: CASpec,
   ports: Pick<Ports, "clock" | "random">,
 ): Promise<StoredCA> {
   const { writer } = secrets;
-  const existingPem = await writer.readText(plan.certificatePath);
-  const keyPem = await writer.readText(plan.keyPath);
-  if (existingPem === undefined) return await createStoredCA(secrets, plan, keyPem, ports);
-  if (keyPem === undefined) secrets.throwIncompletePair(plan.keyPath, plan.certificatePath);
+  const existingPem = await writer.readText(spec.certificatePath);
+  const keyPem = await writer.readText(spec.keyPath);
+  if (existingPem === undefined) return await createStoredCA(secrets, spec, keyPem, ports);
+  if (keyPem === undefined) secrets.throwIncompletePair(spec.keyPath, spec.certificatePath);
   const certificatePem = await matchingCertificateFirst(existingPem, keyPem);
   const load = () =>
     readCA(certificatePem, keyPem, {
-      certificate: writer.fullPath(plan.certificatePath),
-      key: writer.fullPath(plan.keyPath),
+      certificate: writer.fullPath(spec.certificatePath),
+      key: writer.fullPath(spec.keyPath),
     });
-  const isUnchanged = secrets.isUnchanged(plan.certificatePath, certificatePem) &&
-    secrets.isUnchanged(plan.keyPath, keyPem);
+  const isUnchanged = secrets.isUnchanged(spec.certificatePath, certificatePem) &&
+    secrets.isUnchanged(spec.keyPath, keyPem);
   if (!isUnchanged) await load();
   const details = certificateDetails(certificatePem);
-  assertNotExpired(details, writer.fullPath(plan.certificatePath), ports.clock.now());
-  await writer.put(plan.keyPath, keyPem, secretMode);
-  await writer.put(plan.certificatePath, certificatePem, publicMode);
+  assertNotExpired(details, writer.fullPath(spec.certificatePath), ports.clock.now());
+  await writer.put(spec.keyPath, keyPem, secretMode);
+  await writer.put(spec.certificatePath, certificatePem, publicMode);
   return { certificatePem, details, load };
 }
 
 /** @param keyPem exists if an earlier render was interrupted after it wrote the key */
 async function createStoredCA(
   secrets: SecretStore,
-  plan: CAPlan,
+  spec: CASpec,
   keyPem: string | undefined,
   ports: Pick<Ports, "clock" | "random">,
 ): Promise<StoredCA> {
   const { writer } = secrets;
-  secrets.assertMayCreate(plan.certificatePath);
-  if (keyPem !== undefined && secrets.wasRendered(plan.certificatePath)) {
-    secrets.throwIncompletePair(plan.certificatePath, plan.keyPath);
+  secrets.assertMayCreate(spec.certificatePath);
+  if (keyPem !== undefined && secrets.wasRendered(spec.certificatePath)) {
+    secrets.throwIncompletePair(spec.certificatePath, spec.keyPath);
   }
   const existingKeys = keyPem === undefined ? undefined : await keyPairFromPem(keyPem);
   if (keyPem !== undefined && existingKeys === undefined) {
-    secrets.throwIncompletePair(plan.certificatePath, plan.keyPath);
+    secrets.throwIncompletePair(spec.certificatePath, spec.keyPath);
   }
-  const { certificate, keys } = await createCA(plan, ports, existingKeys);
-  await writer.put(plan.keyPath, keyPem ?? await privateKeyToPem(keys.privateKey), secretMode);
+  const { certificate, keys } = await createCA(spec, ports, existingKeys);
+  await writer.put(spec.keyPath, keyPem ?? await privateKeyToPem(keys.privateKey), secretMode);
   const certificatePem = certificateToPem(certificate.toString("pem"));
-  await writer.put(plan.certificatePath, certificatePem, publicMode);
+  await writer.put(spec.certificatePath, certificatePem, publicMode);
   return {
     certificatePem,
     details: certificateDetails(certificatePem),
@@ -125,20 +125,20 @@ function assertNotExpired(details: CertificateDetails, path: string, now: Date):
 
 function caWarnings(
   details: CertificateDetails,
-  plan: CAPlan,
+  spec: CASpec,
   writer: Pick<AssetWriter, "fullPath">,
   now: Date,
 ): string[] {
-  const path = writer.fullPath(plan.certificatePath);
+  const path = writer.fullPath(spec.certificatePath);
   const days = daysUntil(details.notAfter, now);
   const warnings: string[] = [];
   if (days < renewalDays) {
     warnings.push(`the CA certificate ${path} expires in ${days} days`);
   }
-  if (details.commonName !== plan.commonName) {
+  if (details.commonName !== spec.commonName) {
     warnings.push(
       `the CA certificate ${path} keeps its common name "${details.commonName}"; ` +
-        `the definition has "${plan.commonName}"`,
+        `the definition has "${spec.commonName}"`,
     );
   }
   return warnings;
@@ -147,14 +147,14 @@ function caWarnings(
 /** The masters accept clients from each CA in the file. Only during a rotation is that intended. */
 async function chainWarnings(
   { certificatePem }: StoredCA,
-  plan: CAPlan,
+  spec: CASpec,
   writer: AssetWriter,
 ): Promise<string[]> {
   const count = certificateBlocks(certificatePem).length;
-  if (count < 2 || await writer.kindOf(newSecretPath(plan.keyPath)) !== undefined) return [];
+  if (count < 2 || await writer.kindOf(newSecretPath(spec.keyPath)) !== undefined) return [];
   return [
     `${
-      writer.fullPath(plan.certificatePath)
+      writer.fullPath(spec.certificatePath)
     } has ${count} certificates, so anyone with a client certificate from any of these CAs, ` +
     "or from a CA below them, can log in to the cluster, even as an administrator; keep only the first one",
   ];
@@ -170,12 +170,12 @@ function isoDate(date: Date): string {
  */
 export async function ensureLeafCertificates(
   secrets: SecretStore,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   cas: ReadonlyMap<CAName, StoredCA>,
   ports: Pick<Ports, "clock" | "random">,
-  isForced: (leaf: CertificatePlan) => boolean = () => false,
+  isForced: (leaf: CertificateSpec) => boolean = () => false,
 ): Promise<void> {
-  await mapLimit(plan.certificates, fileConcurrency, async (leaf) => {
+  await mapLimit(spec.certificates, fileConcurrency, async (leaf) => {
     const ca = cas.get(leaf.ca);
     if (ca === undefined) throw new Error(`the plan has no CA "${leaf.ca}"`);
     await ensureLeaf(secrets, { ...leaf, isForced: isForced(leaf) }, ca, ports);
@@ -185,7 +185,7 @@ export async function ensureLeafCertificates(
 
 async function ensureLeaf(
   secrets: SecretStore,
-  leaf: CertificatePlan & { readonly isForced: boolean },
+  leaf: CertificateSpec & { readonly isForced: boolean },
   ca: StoredCA,
   ports: Pick<Ports, "clock" | "random">,
 ): Promise<void> {
@@ -221,7 +221,7 @@ function missingFileReason(
 /** @returns why to renew an existing certificate; undefined if it is valid */
 async function storedLeafReason(
   secrets: SecretStore,
-  leaf: CertificatePlan,
+  leaf: CertificateSpec,
   pair: { readonly certificatePem: string; readonly keyPem: string },
   ca: StoredCA,
   now: Date,
@@ -238,7 +238,7 @@ async function storedLeafReason(
 }
 
 /** Digest of a certificate's content and of its CA. */
-function requestDigest(leaf: CertificatePlan, ca: StoredCA): string {
+function requestDigest(leaf: CertificateSpec, ca: StoredCA): string {
   const { commonName, organization, dnsNames, ipAddresses, usages } = leaf;
   return sha256(
     JSON.stringify([

@@ -1,5 +1,5 @@
-import { assetPaths, type ClusterPlan } from "../plan/plan.ts";
 import type { Ports } from "../ports.ts";
+import { assetPaths, type ClusterSpec } from "../spec/spec.ts";
 import { hakubeVersion } from "../version.ts";
 import { publicMode } from "./asset_inventory.ts";
 import { AssetWriter, type WrittenFile } from "./asset_writer.ts";
@@ -15,7 +15,7 @@ import { SecretStore } from "./secret_store.ts";
  * @throws AssetsError if there are no assets, or if another process uses them
  */
 export async function changeAssets(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   directory: string,
   { files }: Pick<Ports, "files">,
   change: (secrets: SecretStore) => Promise<void>,
@@ -26,7 +26,7 @@ export async function changeAssets(
   if (manifest === undefined) {
     throw noAssetsError(directory);
   }
-  assertSameCluster(state, plan, directory);
+  assertSameCluster(state, spec, directory);
   const writer = new AssetWriter(files, directory);
   const secrets = new SecretStore(writer, state);
   await change(secrets);
@@ -49,20 +49,20 @@ export async function changeAssets(
 export interface ChangeableAssets extends CheckedAssets {
   /** Runs a function that changes the assets, and checks them again. */
   change<Result>(change: () => Promise<Result>): Promise<Result>;
-  /** Checks the assets again. @throws AssetsError if they do not match the plan any more */
+  /** Checks the assets again. @throws AssetsError if they do not match the spec any more */
   reload(): Promise<void>;
 }
 
 /** Makes checked assets changeable. */
 export function changeableAssets(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   assets: CheckedAssets,
   ports: Pick<Ports, "files">,
   check: AssetsCheck = { allowEdited: true },
 ): ChangeableAssets {
   let current = assets;
   const reload = async (): Promise<void> => {
-    current = await checkAssets(plan, assets.directory, ports, check);
+    current = await checkAssets(spec, assets.directory, ports, check);
   };
   return {
     directory: assets.directory,

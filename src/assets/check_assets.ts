@@ -3,9 +3,9 @@ import { mapLimit } from "../concurrency.ts";
 import { namesOf } from "../definition/cluster_definition.ts";
 import { convertAssets } from "../earlier/convert_assets.ts";
 import { AssetsError, hintsForMode } from "../errors.ts";
-import { type ClusterPlan, scriptPath, sshKeyPath } from "../plan/plan.ts";
 import type { Files, Ports } from "../ports.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
+import { type ClusterSpec, scriptPath, sshKeyPath } from "../spec/spec.ts";
 import { type AssetFile, assetInventory, fileConcurrency } from "./asset_inventory.ts";
 import {
   assertPrivateKeys,
@@ -59,7 +59,7 @@ export interface AssetsCheck {
  * @throws AssetsError if they do not match
  */
 export async function checkAssets(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   directory: string,
   { files }: Pick<Ports, "files">,
   options: AssetsCheck,
@@ -69,18 +69,18 @@ export async function checkAssets(
   if (manifest === undefined) {
     throw noAssetsError(directory);
   }
-  assertSameCluster(state, plan, directory);
+  assertSameCluster(state, spec, directory);
   await assertPrivateKeys(files, directory, state);
-  if (options.scope !== "used") assertFixedSettings(state.cluster, plan, directory);
-  if (options.scope !== "used" && !isRenderedFrom(manifest, plan.definition)) {
+  if (options.scope !== "used") assertFixedSettings(state.cluster, spec, directory);
+  if (options.scope !== "used" && !isRenderedFrom(manifest, spec.definition)) {
     throw new OutdatedAssetsError(
       `the definition has changed since the assets in ${directory} were rendered`,
       [renderHint],
     );
   }
-  const reader = new AssetReader(files, directory, manifest, plan, options);
+  const reader = new AssetReader(files, directory, manifest, spec, options);
   const edited = await reader.checkAll();
-  const { cluster } = await convertAssets(state, directory, files, plan.definition);
+  const { cluster } = await convertAssets(state, directory, files, spec.definition);
   return {
     directory,
     manifest,
@@ -88,7 +88,7 @@ export async function checkAssets(
     edited,
     read: (path) => reader.read(path),
     readLine: async (path) => decode(await reader.read(path)).trimEnd(),
-    script: async (nodeName) => decode(await reader.read(scriptPath(plan.definition, nodeName))),
+    script: async (nodeName) => decode(await reader.read(scriptPath(spec.definition, nodeName))),
   };
 }
 
@@ -102,16 +102,16 @@ class AssetReader {
     readonly files: Files,
     readonly directory: string,
     readonly manifest: Manifest,
-    plan: ClusterPlan,
+    spec: ClusterSpec,
     readonly options: AssetsCheck,
   ) {
-    const { definition } = plan;
+    const { definition } = spec;
     const keys = namesOf(options.scope === "masters" ? definition.workers : []).map((name) =>
       sshKeyPath(definition, name)
     );
     this.#unneeded = new Set(keys.flatMap((path) => [path, `${path}.pub`]));
     this.#inventory = new Map(
-      assetInventory(plan, sharedScripts(manifest)).map((file) => [file.path, file]),
+      assetInventory(spec, sharedScripts(manifest)).map((file) => [file.path, file]),
     );
   }
 
@@ -262,15 +262,15 @@ export interface UnverifiedAssets {
  * @throws AssetsError if they belong to another cluster
  */
 export async function readAssetsUnverified(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   directory: string,
   files: Files,
 ): Promise<UnverifiedAssets | undefined> {
   const state = await readAssetsState(files, directory);
   const { manifest } = state;
   if (manifest === undefined) return undefined;
-  assertSameCluster(state, plan, directory);
-  const { cluster } = await convertAssets(state, directory, files, plan.definition);
+  assertSameCluster(state, spec, directory);
+  const { cluster } = await convertAssets(state, directory, files, spec.definition);
   return {
     directory,
     manifest,

@@ -5,12 +5,12 @@ import { listKeys } from "../definition/keys/list_keys.ts";
 import { writtenDefinition } from "../definition/written_definition.ts";
 import { AssetsError } from "../errors.ts";
 import { isObject } from "../json.ts";
-import { initDocuments, usesKubeProxy } from "../plan/kubeadm_documents.ts";
-import { knownSettings } from "../plan/known_settings.ts";
-import { argumentValues } from "../plan/merged_settings.ts";
-import { nodePaths } from "../plan/node_paths.ts";
-import { assetPaths, type ClusterPlan } from "../plan/plan.ts";
-import { releaseCatalog } from "../plan/release_catalog.ts";
+import { knownSettings } from "../spec/known_settings.ts";
+import { initDocuments, usesKubeProxy } from "../spec/kubeadm_documents.ts";
+import { argumentValues } from "../spec/merged_settings.ts";
+import { nodePaths } from "../spec/node_paths.ts";
+import { releaseCatalog } from "../spec/release_catalog.ts";
+import { assetPaths, type ClusterSpec } from "../spec/spec.ts";
 import { compareSetting, formatSetting, type SettingChange } from "./compare_setting.ts";
 
 /** Settings that all nodes of a running cluster share, by their path in the definition. */
@@ -53,7 +53,7 @@ const fixedKeys = listKeys(releaseCatalog).flatMap(({ path, fixed }) =>
  * The settings that Kubernetes, kubeadm and the kubelets keep. `cluster.json` records them, so that hakube notices
  * changes.
  */
-export function clusterSettings({ definition, release }: ClusterPlan): ClusterSettings {
+export function clusterSettings({ definition, release }: ClusterSpec): ClusterSettings {
   const { masterLoadBalancerAddress: endpoint, hooks, masters } = definition;
   const { reference, source } = hooks.networkProvider;
   const [, cluster, kubelet, kubeProxy] = masters.slice(0, 1)
@@ -101,19 +101,19 @@ function hasUserKeys(settings: ClusterSettings | undefined): boolean {
 function isChangeable(
   { name, to }: SettingChange,
   { settings }: RecordedSettings,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
 ): boolean {
   // Without their key, API servers could not read the Secrets any more.
   if (name === "encryptionAtRest") {
     return hasUserKeys(settings) ? to === false : to !== false;
   }
   if (name === `apiServer.extraArgs.${encryptionFlag}` && hasUserKeys(settings)) {
-    return hasUserKeys(clusterSettings(plan));
+    return hasUserKeys(clusterSettings(spec));
   }
   // CoreDNS keeps running until the user replaces it. Only an installation could bring it back.
   if (name === "kubeadm.clusterConfiguration.dns.disabled") return to === true;
   // A network that replaces kube-proxy is the user's own, even if hakube has one with its name.
-  if (name === "hooks.networkProvider") return to === "none" && !usesKubeProxy(plan.definition);
+  if (name === "hooks.networkProvider") return to === "none" && !usesKubeProxy(spec.definition);
   return name === apiAddress || changeable.some((path) => name.startsWith(`${path}.`));
 }
 
@@ -125,8 +125,8 @@ export function appliedSettings(
 }
 
 /** Addresses at which nodes may reach the API, although the definition has another one. */
-export function oldAddresses(record: RecordedSettings, plan: ClusterPlan): string[] {
-  const current = formatEndpoint(plan.definition.masterLoadBalancerAddress);
+export function oldAddresses(record: RecordedSettings, spec: ClusterSpec): string[] {
+  const current = formatEndpoint(spec.definition.masterLoadBalancerAddress);
   const known = appliedSettings(record).map((settings) => settings[apiAddress]);
   return [...new Set(known)].flatMap((address) =>
     typeof address === "string" && address !== current ? [address] : []
@@ -137,9 +137,9 @@ export function oldAddresses(record: RecordedSettings, plan: ClusterPlan): strin
  * The boot scripts remove the load balancer of an earlier definition, so nodes must not need it any more.
  * @throws AssetsError if `hakube apply` has to change the address of the API first
  */
-export function assertSameAddress(record: RecordedSettings, plan: ClusterPlan): void {
-  const { clusterName, masterLoadBalancerAddress } = plan.definition;
-  const [old] = oldAddresses(record, plan);
+export function assertSameAddress(record: RecordedSettings, spec: ClusterSpec): void {
+  const { clusterName, masterLoadBalancerAddress } = spec.definition;
+  const [old] = oldAddresses(record, spec);
   if (old === undefined) return;
   const line = old === localEndpoint
     ? 'loadBalancer: { "type": "local" }'
@@ -158,9 +158,9 @@ export function assertSameAddress(record: RecordedSettings, plan: ClusterPlan): 
 /** Returns the settings that differ from those of the running cluster, if it has recorded them. */
 export function settingChanges(
   { settings }: RecordedSettings,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
 ): SettingChange[] {
-  const current = clusterSettings(plan);
+  const current = clusterSettings(spec);
   const known: ClusterSettings = settings === undefined ? {} : { ...laterKeys, ...settings };
   return Object.entries(known).flatMap(([name, recorded]) => {
     if (!(name in current)) return [];
@@ -173,9 +173,9 @@ export function settingChanges(
 }
 
 /** Whether nodes may have other settings than the definition. */
-export function hasOtherSettings(record: RecordedSettings, plan: ClusterPlan): boolean {
+export function hasOtherSettings(record: RecordedSettings, spec: ClusterSpec): boolean {
   return !isComplete(record) || record.unfinished !== undefined ||
-    settingChanges(record, plan).length > 0;
+    settingChanges(record, spec).length > 0;
 }
 
 /** Whether the record has all settings that `hakube apply` can change. */
@@ -189,11 +189,11 @@ export function isComplete({ settings = {} }: RecordedSettings): boolean {
  */
 export function assertFixedSettings(
   cluster: RecordedSettings & { readonly clusterName: string } | undefined,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   directory: string,
 ): void {
-  const changes = cluster === undefined ? [] : settingChanges(cluster, plan)
-    .filter((change) => !isChangeable(change, cluster, plan));
+  const changes = cluster === undefined ? [] : settingChanges(cluster, spec)
+    .filter((change) => !isChangeable(change, cluster, spec));
   if (changes.length === 0) return;
   const path = `${directory}/${assetPaths.cluster}`;
   throw new AssetsError(

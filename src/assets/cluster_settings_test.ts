@@ -5,13 +5,13 @@ import { Rendering } from "../../tests/support/in_process/rendering.ts";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { AssetsError } from "../errors.ts";
+import { clusterSpec } from "../spec/cluster_spec.ts";
 import {
   encryptsSecrets,
   readClusterRecord,
   recordSettings,
   replaceSettings,
 } from "./cluster_record.ts";
-import { planCluster } from "../plan/plan_cluster.ts";
 import {
   assertFixedSettings,
   assertSameAddress,
@@ -31,7 +31,7 @@ async function runningCluster(): Promise<Rendering<MemoryFiles>> {
   await recordSettings(
     rendering,
     rendering.directory,
-    clusterSettings(planCluster(resolvedDefinition())),
+    clusterSettings(clusterSpec(resolvedDefinition())),
   );
   return rendering;
 }
@@ -84,7 +84,7 @@ Deno.test("a running cluster refuses settings that cannot change, and shows both
 });
 
 Deno.test("clusterSettings() has the names that cluster.json stores", () => {
-  const recorded = Object.keys(clusterSettings(planCluster(resolvedDefinition())));
+  const recorded = Object.keys(clusterSettings(clusterSpec(resolvedDefinition())));
   const stored = [
     ...["masterLoadBalancerAddress", "podNetworkCIDR", "podNetworkMTU", "serviceCIDR", "dnsDomain"],
     ...["encryptionAtRest", "hooks.networkProvider", "hooks.cloudProvider"],
@@ -124,8 +124,8 @@ const local = {
 } as const;
 
 Deno.test("oldAddresses() includes the address that an interrupted change has given to nodes", () => {
-  const before = planCluster(resolvedDefinition());
-  const after = planCluster(resolvedDefinition(local));
+  const before = clusterSpec(resolvedDefinition());
+  const after = clusterSpec(resolvedDefinition(local));
   const settings = clusterSettings(before);
   assert.deepEqual(oldAddresses({}, after), []);
   assert.deepEqual(oldAddresses({ settings }, before), []);
@@ -136,10 +136,10 @@ Deno.test("oldAddresses() includes the address that an interrupted change has gi
 });
 
 Deno.test("assertSameAddress() shows how to change the address of the API, and how to keep it", () => {
-  const settings = clusterSettings(planCluster(resolvedDefinition(local)));
-  assertSameAddress({ settings }, planCluster(resolvedDefinition(local)));
+  const settings = clusterSettings(clusterSpec(resolvedDefinition(local)));
+  assertSameAddress({ settings }, clusterSpec(resolvedDefinition(local)));
   assert.throws(
-    () => assertSameAddress({ settings }, planCluster(resolvedDefinition())),
+    () => assertSameAddress({ settings }, clusterSpec(resolvedDefinition())),
     (error) => error instanceof AssetsError && error.hints[1]?.includes('"local"') === true,
   );
 });
@@ -154,15 +154,15 @@ const extraArgs = (...args: readonly (readonly [name: string, value: string])[])
 });
 
 Deno.test("settingChanges() compares arguments by name", () => {
-  const settings = clusterSettings(planCluster(resolvedDefinition(
+  const settings = clusterSettings(clusterSpec(resolvedDefinition(
     extraArgs(["event-ttl", "1h"], ["v", "2"], ["oidc-client-id", "k8s"]),
   )));
-  const plan = planCluster(resolvedDefinition(extraArgs(["v", "2"], ["event-ttl", "2h"])));
-  assert.deepEqual(settingChanges({ settings }, plan), [
+  const spec = clusterSpec(resolvedDefinition(extraArgs(["v", "2"], ["event-ttl", "2h"])));
+  assert.deepEqual(settingChanges({ settings }, spec), [
     { name: "apiServer.extraArgs.event-ttl", from: "1h", to: "2h" },
     { name: "apiServer.extraArgs.oidc-client-id", from: "k8s", to: undefined },
   ]);
-  assert.deepEqual(settingChanges({ settings: clusterSettings(plan) }, plan), []);
+  assert.deepEqual(settingChanges({ settings: clusterSettings(spec) }, spec), []);
 });
 
 Deno.test("settingChanges() ignores settings that only older records have", () => {
@@ -171,12 +171,12 @@ Deno.test("settingChanges() ignores settings that only older records have", () =
     "kubeadm.clusterConfiguration": clusterConfiguration,
     "kubeadm.initConfiguration": { timeouts: { discovery: "5m0s" } },
   };
-  assert.deepEqual(settingChanges({ settings }, planCluster(resolvedDefinition())), []);
+  assert.deepEqual(settingChanges({ settings }, clusterSpec(resolvedDefinition())), []);
 });
 
 Deno.test("settingChanges() includes settings that hakube adds", () => {
-  const settings = clusterSettings(planCluster(resolvedDefinition()));
-  const changes = settingChanges({ settings }, planCluster(resolvedDefinition({ audit: false })));
+  const settings = clusterSettings(clusterSpec(resolvedDefinition()));
+  const changes = settingChanges({ settings }, clusterSpec(resolvedDefinition({ audit: false })));
   assert.ok(changes.some(({ name, to }) => name.endsWith(".audit-log-path") && to === undefined));
 });
 
@@ -196,7 +196,7 @@ Deno.test("a running cluster accepts settings that hakube apply can change", asy
 Deno.test("a cluster encrypts its Secrets, unless all masters must learn to read them first", async () => {
   const rendering = await runningCluster();
   const { directory, files } = rendering;
-  const settings = clusterSettings(planCluster(resolvedDefinition()));
+  const settings = clusterSettings(clusterSpec(resolvedDefinition()));
   const record = async (change: Parameters<typeof replaceSettings>[2]) => {
     await replaceSettings(rendering, directory, change);
     return encryptsSecrets(await readClusterRecord(files, directory));
@@ -213,7 +213,7 @@ Deno.test("recordSettings() records the settings once", async () => {
   const rendering = await runningCluster();
   const { directory, files } = rendering;
   const before = await readClusterRecord(files, directory);
-  const later = clusterSettings(planCluster(resolvedDefinition({ dnsDomain: "k8s.example" })));
+  const later = clusterSettings(clusterSpec(resolvedDefinition({ dnsDomain: "k8s.example" })));
   await recordSettings(rendering, directory, later);
   assert.deepEqual(await readClusterRecord(files, directory), before);
   assert.equal(before?.settings?.["dnsDomain"], "cluster.local");
@@ -225,27 +225,27 @@ Deno.test("recordSettings() does not create a record", async () => {
   await recordSettings(
     rendering,
     rendering.directory,
-    clusterSettings(planCluster(resolvedDefinition())),
+    clusterSettings(clusterSpec(resolvedDefinition())),
   );
   assert.equal(await readClusterRecord(rendering.files, rendering.directory), undefined);
 });
 
 Deno.test("hasOtherSettings() does not trust a record from before an interrupted change", () => {
-  const plan = planCluster(resolvedDefinition());
-  const settings = clusterSettings(plan);
-  const other = clusterSettings(planCluster(resolvedDefinition({ audit: false })));
-  assert.equal(hasOtherSettings({ settings }, plan), false);
-  assert.equal(hasOtherSettings({ settings: other }, plan), true);
+  const spec = clusterSpec(resolvedDefinition());
+  const settings = clusterSettings(spec);
+  const other = clusterSettings(clusterSpec(resolvedDefinition({ audit: false })));
+  assert.equal(hasOtherSettings({ settings }, spec), false);
+  assert.equal(hasOtherSettings({ settings: other }, spec), true);
   // The definition was changed back, but some nodes may have the other settings.
-  assert.equal(hasOtherSettings({ settings, unfinished: [other] }, plan), true);
+  assert.equal(hasOtherSettings({ settings, unfinished: [other] }, spec), true);
   // Earlier versions of hakube recorded less.
-  assert.equal(hasOtherSettings({ settings: { dnsDomain: "cluster.local" } }, plan), true);
+  assert.equal(hasOtherSettings({ settings: { dnsDomain: "cluster.local" } }, spec), true);
 });
 
 function canChange(from: Partial<ClusterDefinition>, to: Partial<ClusterDefinition>): boolean {
-  const settings = clusterSettings(planCluster(resolvedDefinition(from)));
+  const settings = clusterSettings(clusterSpec(resolvedDefinition(from)));
   try {
-    assertFixedSettings({ clusterName: "lab", settings }, planCluster(resolvedDefinition(to)), "a");
+    assertFixedSettings({ clusterName: "lab", settings }, clusterSpec(resolvedDefinition(to)), "a");
     return true;
   } catch (error) {
     if (error instanceof AssetsError) return false;

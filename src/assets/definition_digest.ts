@@ -5,7 +5,7 @@ import type { DefinitionInput, NodeInput } from "../definition/definition_schema
 import { formatEndpoint } from "../definition/endpoint.ts";
 import { writtenDefinition } from "../definition/written_definition.ts";
 import { isObject } from "../json.ts";
-import { releaseCatalog } from "../plan/release_catalog.ts";
+import { releaseCatalog } from "../spec/release_catalog.ts";
 import { jsonDigest, sha256 } from "./digest.ts";
 import { isEarlierDigest } from "../earlier/digests.ts";
 import { isReleasedFileKey, releasedFileTexts } from "../earlier/file_digests.ts";

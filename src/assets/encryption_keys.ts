@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
-import type { EncryptionKey } from "../plan/secret_documents.ts";
 import type { Random } from "../ports.ts";
+import type { EncryptionKey } from "../spec/secret_documents.ts";
 
 /** `encryption.key` has one key per line, `NAME BASE64`. The API server encrypts with the first one. */
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import type { ClusterPlan } from "../plan/plan.ts";
-import { leafRenewalDays } from "../plan/plan_certificates.ts";
+import { leafRenewalDays } from "../spec/certificate_specs.ts";
+import type { ClusterSpec } from "../spec/spec.ts";
 import type { CheckedAssets } from "./check_assets.ts";
 import { certificateDetails, daysUntil, renewalDays } from "./pki/certificate_details.ts";
 
@@ -13,7 +13,7 @@ export interface ExpiringCertificate {
 
 /** Finds the certificates in the assets that expire soon, including those of CAs. */
 export async function expiringCertificates(
-  { cas, certificates }: ClusterPlan,
+  { cas, certificates }: ClusterSpec,
   assets: Pick<CheckedAssets, "directory" | "read">,
   now: Date,
 ): Promise<ExpiringCertificate[]> {

@@ -2,7 +2,7 @@ import { deepEqual, equal, ok } from "node:assert/strict";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
 import { Rendering } from "../../tests/support/in_process/rendering.ts";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
-import { planCluster } from "../plan/plan_cluster.ts";
+import { clusterSpec } from "../spec/cluster_spec.ts";
 import { type ExpiringCertificate, expiringCertificates } from "./expiring_certificates.ts";
 
 /** Renders assets and finds the certificates that expire soon after so many days. */
@@ -11,7 +11,7 @@ async function expiringAfter(days: number): Promise<ExpiringCertificate[]> {
   await rendering.render();
   const now = new Date(rendering.clock.now().getTime() + days * 24 * 3_600_000);
   return await expiringCertificates(
-    planCluster(resolvedDefinition()),
+    clusterSpec(resolvedDefinition()),
     await rendering.check(),
     now,
   );
@@ -24,7 +24,7 @@ Deno.test("expiringCertificates() returns nothing for new assets", async () => {
 Deno.test("expiringCertificates() returns leaf certificates with fewer than 90 days left", async () => {
   deepEqual(await expiringAfter(274), []);
   const expiring = await expiringAfter(276);
-  equal(expiring.length, planCluster(resolvedDefinition()).certificates.length);
+  equal(expiring.length, clusterSpec(resolvedDefinition()).certificates.length);
   ok(expiring.every(({ path, daysLeft }) => path.startsWith("/assets/pki/") && daysLeft === 89));
 });
 

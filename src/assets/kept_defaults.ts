@@ -2,8 +2,8 @@ import type { Versions } from "../definition/cluster_definition.ts";
 import type { KnownRelease, KnownReleases } from "../definition/known_releases.ts";
 import { compareVersions, minorVersion } from "../definition/version.ts";
 import { convertAssets, type ConvertedAssets } from "../earlier/convert_assets.ts";
-import { catalogForCopies, releaseCatalog } from "../plan/release_catalog.ts";
 import type { Files } from "../ports.ts";
+import { catalogForCopies, releaseCatalog } from "../spec/release_catalog.ts";
 import { readClusterRecord } from "./cluster_record.ts";
 import { readManifest } from "./manifest.ts";
 

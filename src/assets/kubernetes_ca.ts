@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
-import { assetPaths } from "../plan/plan.ts";
-import { leafValidityHours } from "../plan/plan_certificates.ts";
 import type { Ports } from "../ports.ts";
+import { leafValidityHours } from "../spec/certificate_specs.ts";
+import { assetPaths } from "../spec/spec.ts";
 import type { CheckedAssets } from "./check_assets.ts";
 import { issueCertificate, readCA, type SigningCA } from "./pki/x509_certificates.ts";
 

@@ -3,8 +3,8 @@ import { z } from "zod";
 import { AssetsError } from "../errors.ts";
 import { sortKeys } from "../json.ts";
 import { parseJson } from "../formats/read_json.ts";
-import { assetPaths } from "../plan/plan.ts";
 import type { Files } from "../ports.ts";
+import { assetPaths } from "../spec/spec.ts";
 import { assertNotNewer, versionsSchema } from "./versions.ts";
 
 /** The format that this hakube writes. It reads the earlier ones too. With format 3, boot scripts need their library. */

@@ -1,8 +1,8 @@
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
-import { mirrorAssets } from "../plan/site/pack_mirror.ts";
 import type { Ports } from "../ports.ts";
+import { mirrorAssets } from "../spec/site/pack_mirror.ts";
 import { publicMode, secretMode } from "./asset_inventory.ts";
 import type { CheckedAssets } from "./check_assets.ts";
 import { keyPairFromPem, privateKeyToPem } from "./pki/key_pair.ts";

@@ -1,7 +1,7 @@
 import { dirname, join, posix } from "node:path";
 import { mapLimit } from "../concurrency.ts";
-import { assetPaths, type ClusterPlan } from "../plan/plan.ts";
 import { type Files, temporaryNamePrefix } from "../ports.ts";
+import { assetPaths, type ClusterSpec } from "../spec/spec.ts";
 import { type AssetFile, fileConcurrency, publicMode } from "./asset_inventory.ts";
 import type { AssetWriter } from "./asset_writer.ts";
 import { walkTree } from "./assets_tree.ts";
@@ -25,7 +25,7 @@ export interface Orphans {
 export async function handleOrphans(
   writer: AssetWriter,
   before: Manifest | undefined,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   { prune, overwriteScripts }: { readonly prune: boolean; readonly overwriteScripts: boolean },
 ): Promise<Orphans> {
   const candidates = Object.entries(before?.files ?? {})
@@ -40,7 +40,7 @@ export async function handleOrphans(
   return {
     remaining: paths.filter((path) => !goes(path)),
     pruned,
-    nodes: nodesWithoutPlan(paths.filter((path) => !shared.has(path)), plan),
+    nodes: nodesWithoutSpec(paths.filter((path) => !shared.has(path)), spec),
     digests: Object.fromEntries(orphans.filter(([path]) => !goes(path))),
   };
 }
@@ -76,13 +76,13 @@ export async function removeConflicts(
 }
 
 /** Names of nodes that have a script from an earlier render but are no longer in the definition. */
-export function removedNodes({ files }: Pick<Manifest, "files">, plan: ClusterPlan): string[] {
+export function removedNodes({ files }: Pick<Manifest, "files">, spec: ClusterSpec): string[] {
   const shared = new Set(sharedScripts({ files }));
-  return nodesWithoutPlan(Object.keys(files).filter((path) => !shared.has(path)).sort(), plan);
+  return nodesWithoutSpec(Object.keys(files).filter((path) => !shared.has(path)).sort(), spec);
 }
 
-function nodesWithoutPlan(paths: readonly string[], plan: ClusterPlan): string[] {
-  const planned = new Set(plan.nodes.map(({ node }) => node.nodeName));
+function nodesWithoutSpec(paths: readonly string[], spec: ClusterSpec): string[] {
+  const planned = new Set(spec.nodes.map(({ node }) => node.nodeName));
   return paths
     .filter((path) => path.endsWith(".sh"))
     .map((path) => posix.basename(path, ".sh"))

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { mapLimit } from "../concurrency.ts";
 import { isOnlyConverted } from "../earlier/convert_assets.ts";
-import { assetPaths, type ClusterPlan, scriptPath, sshKeyPath } from "../plan/plan.ts";
 import type { Files, Ports } from "../ports.ts";
+import { assetPaths, type ClusterSpec, scriptPath, sshKeyPath } from "../spec/spec.ts";
 import { assetInventory, fileConcurrency, secretMode } from "./asset_inventory.ts";
 import { AssetWriter, type WrittenFile } from "./asset_writer.ts";
 import { lacksPrivateKeys, readAssetsState } from "./assets_state.ts";
@@ -54,7 +54,7 @@ const newKeyPlaceholder = "ssh-ed25519 (a new key)";
  * @throws AssetsError in the same cases as the render
  */
 export async function previewRender(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   renderer: ScriptRenderer,
   directory: string,
   ports: Pick<Ports, "files" | "clock" | "random">,
@@ -63,14 +63,14 @@ export async function previewRender(
   const state = await readAssetsState(overlay, directory);
   const onlyScripts = await lacksPrivateKeys(overlay, directory, state);
   const report = onlyScripts
-    ? await renderScripts(plan, renderer, directory, overlay)
-    : await renderAssets(plan, renderer, directory, { ...ports, files: overlay }, keepSecrets);
-  const newKeys = new Set(await newSshKeys(plan, overlay, report));
+    ? await renderScripts(spec, renderer, directory, overlay)
+    : await renderAssets(spec, renderer, directory, { ...ports, files: overlay }, keepSecrets);
+  const newKeys = new Set(await newSshKeys(spec, overlay, report));
   const read = (files: Pick<Files, "read">, path: string) => files.read(join(directory, path));
   const newText = (bytes: Uint8Array | undefined): string =>
     new TextDecoder().decode(bytes)
       .replaceAll(/ssh-ed25519 [\w+/]+/g, (key) => newKeys.has(key) ? newKeyPlaceholder : key);
-  const inventory = assetInventory(plan, sharedPaths(plan, renderer));
+  const inventory = assetInventory(spec, sharedPaths(spec, renderer));
   const assetFiles = new Map(inventory.map((file) => [file.path, file]));
   const deleted = report.pruned.map((
     path,
@@ -84,7 +84,7 @@ export async function previewRender(
     onlyScripts,
     files: overlay,
     sharedFiles: renderer.sharedFiles,
-    script: async (nodeName) => newText(await read(overlay, scriptPath(plan.definition, nodeName))),
+    script: async (nodeName) => newText(await read(overlay, scriptPath(spec.definition, nodeName))),
     changes: await mapLimit(sorted, fileConcurrency, async (written): Promise<PreviewedFile> => {
       const { path } = written;
       const file = assetFiles.get(path);
@@ -127,30 +127,30 @@ async function textsOf(
 
 /** Renders the boot scripts, which need only the public SSH keys. */
 async function renderScripts(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   renderer: ScriptRenderer,
   directory: string,
   files: Files,
 ): Promise<RenderReport> {
   const state = await readAssetsState(files, directory);
-  assertPossibleChanges(state, plan, directory);
+  assertPossibleChanges(state, spec, directory);
   const writer = new AssetWriter(files, directory);
-  const sshKeys = await mapLimit(plan.nodes, fileConcurrency, async ({ node: { nodeName } }) => {
-    const line = await writer.readText(`${sshKeyPath(plan.definition, nodeName)}.pub`) ??
-      `${newKeyPlaceholder} ${sshKeyComment(plan.definition, nodeName)}`;
+  const sshKeys = await mapLimit(spec.nodes, fileConcurrency, async ({ node: { nodeName } }) => {
+    const line = await writer.readText(`${sshKeyPath(spec.definition, nodeName)}.pub`) ??
+      `${newKeyPlaceholder} ${sshKeyComment(spec.definition, nodeName)}`;
     return [nodeName, line.trim()] as const;
   });
-  await writeScripts(plan, renderer, writer, new Map(sshKeys));
+  await writeScripts(spec, renderer, writer, new Map(sshKeys));
   const { written, unchanged } = writer;
-  const removed = state.manifest === undefined ? [] : removedNodes(state.manifest, plan);
-  const orphans = removed.map((name) => scriptPath(plan.definition, name));
+  const removed = state.manifest === undefined ? [] : removedNodes(state.manifest, spec);
+  const orphans = removed.map((name) => scriptPath(spec.definition, name));
   const none = { pruned: [], restricted: [], warnings: [] };
   return { directory, written, unchanged, orphans, removedNodes: removed, ...none };
 }
 
 /** The public keys of SSH keys that do not exist on disk. */
 async function newSshKeys(
-  { definition, nodes }: ClusterPlan,
+  { definition, nodes }: ClusterSpec,
   files: OverlayFiles,
   { written, directory }: RenderReport,
 ): Promise<string[]> {

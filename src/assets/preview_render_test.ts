@@ -6,8 +6,8 @@ import {
   resolvedNode,
 } from "../../tests/support/samples/resolved_definition.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
-import type { NodePlan } from "../plan/plan.ts";
-import { planCluster } from "../plan/plan_cluster.ts";
+import { clusterSpec } from "../spec/cluster_spec.ts";
+import type { NodeSpec } from "../spec/spec.ts";
 import { previewRender, type RenderPreview } from "./preview_render.ts";
 
 function preview(
@@ -15,8 +15,8 @@ function preview(
   overrides: Partial<ClusterDefinition> = {},
   bootScript = plainScript,
 ): Promise<RenderPreview> {
-  const plan = planCluster(resolvedDefinition(overrides));
-  return previewRender(plan, { bootScript, sharedFiles: new Map() }, directory, {
+  const spec = clusterSpec(resolvedDefinition(overrides));
+  return previewRender(spec, { bootScript, sharedFiles: new Map() }, directory, {
     files,
     clock,
     random,
@@ -63,7 +63,7 @@ Deno.test("previewRender() creates no directory and takes no lock", async () => 
 Deno.test("previewRender() returns the texts of scripts but not of secrets", async () => {
   const rendering = new Rendering(new MemoryFiles());
   await rendering.render();
-  const changed = (node: NodePlan, key: string) => `${plainScript(node, key)}echo more\n`;
+  const changed = (node: NodeSpec, key: string) => `${plainScript(node, key)}echo more\n`;
   rendering.clock.advance({ days: 300 });
   const { changes } = await preview(rendering, {}, changed);
   const script = changes.find(({ path }) => path === "scripts/m0.sh");

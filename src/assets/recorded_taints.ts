@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { allNodes, type ClusterDefinition } from "../definition/cluster_definition.ts";
-import { controlPlaneTaint, formatTaint, taintIdentity } from "../plan/taints.ts";
 import type { Ports } from "../ports.ts";
+import { controlPlaneTaint, formatTaint, taintIdentity } from "../spec/taints.ts";
 import type { CheckedAssets } from "./check_assets.ts";
 import { amendRecord, type ClusterRecord } from "./cluster_record.ts";
 import { type Inherited, stillInherited } from "../earlier/inherited.ts";

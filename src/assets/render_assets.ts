@@ -6,9 +6,9 @@
 import { dirname, join } from "node:path";
 import { mapLimit } from "../concurrency.ts";
 import { storeConvertedRecord } from "../earlier/convert_assets.ts";
-import { componentVersions } from "../plan/component_versions.ts";
-import { assetPaths, type ClusterPlan } from "../plan/plan.ts";
 import type { Files, Ports, Random } from "../ports.ts";
+import { componentVersions } from "../spec/component_versions.ts";
+import { assetPaths, type ClusterSpec } from "../spec/spec.ts";
 import { hakubeVersion } from "../version.ts";
 import {
   type AssetFile,
@@ -89,49 +89,49 @@ export interface RenderReport {
 }
 
 /**
- * Updates an assets directory to match the plan. It keeps existing secrets, creates missing ones, renews certificates
+ * Updates an assets directory to match the spec. It keeps existing secrets, creates missing ones, renews certificates
  * that need it, and writes the boot scripts. After an interruption the next render completes the assets. A second
  * render changes nothing.
  * @throws AssetsError if the directory belongs to another cluster or is in use, if a secret is damaged or missing, or
  *   if writing fails
  */
 export async function renderAssets(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   renderer: ScriptRenderer,
   directory: string,
   ports: Pick<Ports, "files" | "clock" | "random">,
   options: RenderOptions,
 ): Promise<RenderReport> {
   const { files } = ports;
-  await assertNoForeignFiles(files, directory, plan);
+  await assertNoForeignFiles(files, directory, spec);
   await files.makeDirectory(directory, directoryMode);
-  if (!options.overwriteSecrets) await repairRotations(plan, directory, ports);
+  if (!options.overwriteSecrets) await repairRotations(spec, directory, ports);
   await using _lock = await lockAssets(files, directory);
   const before = await readAssetsState(files, directory);
-  const replaced = await replaceSecrets(plan, directory, ports, options, before);
-  const inventory = assetInventory(plan, sharedPaths(plan, renderer));
+  const replaced = await replaceSecrets(spec, directory, ports, options, before);
+  const inventory = assetInventory(spec, sharedPaths(spec, renderer));
   const total = inventory.length + 1;
   const writer = new AssetWriter(files, directory, (done) => options.onProgress?.(done, total));
-  const isShared = plan.definition.recipients.length > 0;
+  const isShared = spec.definition.recipients.length > 0;
   const secrets = new SecretStore(writer, replaced.state, isShared);
   // This finds every problem with existing secrets, so it must not write anything yet.
   const { result: permanent, release } = await writer.hold(() =>
-    ensurePermanentSecrets(plan, secrets, ports)
+    ensurePermanentSecrets(spec, secrets, ports)
   );
-  await storeConvertedRecord(replaced.state, directory, files, plan.definition);
+  await storeConvertedRecord(replaced.state, directory, files, spec.definition);
   const restricted = await restrictPermissions(files, directory, inventory);
-  await removeConflicts(writer, before.manifest, sharedPaths(plan, renderer));
+  await removeConflicts(writer, before.manifest, sharedPaths(spec, renderer));
   await removeLeftovers(files, directory, inventory);
-  await writer.put(assetPaths.gitignore, gitignoreText(plan), publicMode);
+  await writer.put(assetPaths.gitignore, gitignoreText(spec), publicMode);
   if (isShared) await writer.put(sealedPaths.attributes, "* -text\n", publicMode);
   const keeps = options.overwriteScripts ? undefined : replaced.state;
   const [kept] = await inParallel([
-    () => writeScripts(plan, renderer, writer, permanent.sshKeys, keeps),
-    () => ensureLeafCertificates(secrets, plan, permanent.cas.byName, ports),
+    () => writeScripts(spec, renderer, writer, permanent.sshKeys, keeps),
+    () => ensureLeafCertificates(secrets, spec, permanent.cas.byName, ports),
     release,
   ]);
-  const orphans = await handleOrphans(writer, before.manifest, plan, options);
-  await writeManifest(plan, secrets, { ...orphans, ...kept }, ports.random);
+  const orphans = await handleOrphans(writer, before.manifest, spec, options);
+  await writeManifest(spec, secrets, { ...orphans, ...kept }, ports.random);
   return {
     directory,
     written: writer.written,
@@ -149,21 +149,21 @@ export async function renderAssets(
  * @returns the state of the directory afterwards
  */
 async function replaceSecrets(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   directory: string,
   { files, clock }: Pick<Ports, "files" | "clock">,
   options: RenderOptions,
   before: AssetsState,
 ): Promise<{ readonly state: AssetsState; readonly warnings: readonly string[] }> {
   if (!options.overwriteSecrets) {
-    assertPossibleChanges(before, plan, directory);
+    assertPossibleChanges(before, spec, directory);
     await assertPrivateKeys(files, directory, before);
     return { state: before, warnings: [] };
   }
-  assertSameCluster(before, plan, directory);
+  assertSameCluster(before, spec, directory);
   assertMayOverwrite(before, directory, options.destroyCluster);
   const copy = await copyTree(files, directory, timeForName(clock.now()));
-  await removeSecrets(files, directory, assetInventory(plan));
+  await removeSecrets(files, directory, assetInventory(spec));
   return {
     state: { manifest: undefined, cluster: undefined },
     warnings: copy === undefined ? [] : [
@@ -175,12 +175,12 @@ async function replaceSecrets(
 /** @throws AssetsError if the assets belong to another cluster, or if a running cluster cannot follow the definition */
 export function assertPossibleChanges(
   state: AssetsState,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   directory: string,
 ): void {
-  assertSameCluster(state, plan, directory);
-  assertFixedSettings(state.cluster, plan, directory);
-  assertNotRenamed(state, plan.definition);
+  assertSameCluster(state, spec, directory);
+  assertFixedSettings(state.cluster, spec, directory);
+  assertNotRenamed(state, spec.definition);
 }
 
 /** Runs all parts in parallel, because some mostly use the CPU and others the disk. */
@@ -198,24 +198,24 @@ interface PermanentSecrets {
 
 /** Keeps or creates all secrets that hakube never replaces by itself. @throws AssetsError if one is damaged or missing */
 async function ensurePermanentSecrets(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   secrets: SecretStore,
   ports: Pick<Ports, "clock" | "random">,
 ): Promise<PermanentSecrets> {
   await ensureSharedSecrets(secrets, ports.random);
-  const cas = await ensureCAs(secrets, plan, ports);
-  if (plan.definition.pack !== undefined) await ensureMirrorSecrets(secrets, ports);
+  const cas = await ensureCAs(secrets, spec, ports);
+  if (spec.definition.pack !== undefined) await ensureMirrorSecrets(secrets, ports);
   const sshKeys = await mapLimit(
-    plan.nodes,
+    spec.nodes,
     fileConcurrency,
     async ({ node: { nodeName } }) =>
-      [nodeName, await ensureSshKey(secrets, plan, nodeName, ports.random)] as const,
+      [nodeName, await ensureSshKey(secrets, spec, nodeName, ports.random)] as const,
   );
   return { cas, sshKeys: new Map(sshKeys) };
 }
 
 async function writeManifest(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   { writer, state, requestDigests }: SecretStore,
   { digests, outdated = [] }: Orphans & Partial<KeptScripts>,
   random: Random,
@@ -225,17 +225,17 @@ async function writeManifest(
     ...state.manifest,
     formatVersion: manifestFormat,
     hakubeVersion,
-    clusterName: plan.definition.clusterName,
+    clusterName: spec.definition.clusterName,
     clusterId,
-    definitionSha256: definitionDigest(plan.definition),
-    versions: { ...state.manifest?.versions, ...versionsOf(plan.definition) },
-    components: componentVersions(plan.definition),
+    definitionSha256: definitionDigest(spec.definition),
+    versions: { ...state.manifest?.versions, ...versionsOf(spec.definition) },
+    components: componentVersions(spec.definition),
     files: { ...digests, ...Object.fromEntries(writer.digests) },
     certificates: Object.fromEntries(requestDigests),
-    nodes: nodeAddresses(plan.definition),
+    nodes: nodeAddresses(spec.definition),
     outsideFiles: undefined,
     settingTexts: undefined,
-    inputs: inputTexts(plan.definition),
+    inputs: inputTexts(spec.definition),
     outdatedScripts: outdated.length === 0 ? undefined : [...outdated],
   });
   // The manifest marks the render as complete, so all other files must be on disk first.
@@ -263,7 +263,7 @@ function randomId(random: Random): string {
  * The .gitignore of the assets directory. It ignores everything except for files that never contain secrets, so that an
  * unexpected file is ignored too.
  */
-function gitignoreText({ definition, cas }: ClusterPlan): string {
+function gitignoreText({ definition, cas }: ClusterSpec): string {
   const { scriptsDir, sshKeysDir, addons } = definition;
   return [
     gitignoreTitle,

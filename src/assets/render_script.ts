@@ -1,13 +1,13 @@
 import { Eta } from "eta";
 import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
-import { autoscalingSigner } from "../plan/autoscaling.ts";
-import { clusterStepsOf, stepsOf } from "../plan/steps/node_steps.ts";
-import type { ClusterPlan, NodePlan } from "../plan/plan.ts";
-import { removedNodesPolicy } from "../plan/removed_nodes.ts";
-import type { ValueGroup } from "../plan/value_group.ts";
-import { verifyDocuments, verifyNamespaceDocument } from "../plan/verify_documents.ts";
-import { toYaml } from "../plan/yaml_documents.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
+import { autoscalingSigner } from "../spec/autoscaling.ts";
+import { removedNodesPolicy } from "../spec/removed_nodes.ts";
+import type { ClusterSpec, NodeSpec } from "../spec/spec.ts";
+import { clusterStepsOf, stepsOf } from "../spec/steps/node_steps.ts";
+import type { ValueGroup } from "../spec/value_group.ts";
+import { verifyDocuments, verifyNamespaceDocument } from "../spec/verify_documents.ts";
+import { toYaml } from "../spec/yaml_documents.ts";
 import { addonFiles } from "./scripts/addon_files.ts";
 import { groupsText } from "./scripts/assignments.ts";
 import { bootLibrary, libraryDigest } from "./scripts/library.ts";
@@ -21,9 +21,9 @@ import {
 import { stepLines } from "./scripts/step_lines.ts";
 import type { Templates } from "./templates.ts";
 
-/** Renders the scripts of a plan. The same arguments give the same bytes. */
+/** Renders the scripts of a spec. The same arguments give the same bytes. */
 export interface ScriptRenderer {
-  bootScript(nodePlan: NodePlan, loginPublicKey: string): string;
+  bootScript(nodeSpec: NodeSpec, loginPublicKey: string): string;
   /** The library, the values for operations, and the add-ons, by their path next to the boot scripts. */
   readonly sharedFiles: ReadonlyMap<string, string>;
 }
@@ -34,31 +34,31 @@ export const operationValuesFile = "cluster/operations.sh";
 /** Path of the copy of `applicationCheck.script`, next to the boot scripts. */
 export const applicationCheckFile = "cluster/application_check.sh";
 
-/** Compiles the templates once for all scripts of a plan. */
+/** Compiles the templates once for all scripts of a spec. */
 export function scriptRenderer(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   templates: Templates,
 ): ScriptRenderer {
-  const render = templateRenderer(plan, templates);
-  const check = plan.definition.applicationCheck;
+  const render = templateRenderer(spec, templates);
+  const check = spec.definition.applicationCheck;
   const kinds = new Map<string, KindData>();
   const operations = render("script/operations", {
-    values: groupsText(operationValues(plan)),
+    values: groupsText(operationValues(spec)),
     documents: [
       ["removed_nodes_policy", toYaml([...removedNodesPolicy])],
       ["verify_namespace_document", toYaml([verifyNamespaceDocument])],
-      ["verify_documents", toYaml(verifyDocuments(plan.release))],
+      ["verify_documents", toYaml(verifyDocuments(spec.release))],
     ],
   });
   return {
-    bootScript(nodePlan, loginPublicKey) {
-      const { node, files, secrets } = nodePlan;
+    bootScript(nodeSpec, loginPublicKey) {
+      const { node, files, secrets } = nodeSpec;
       const { role, packageManager, joinsItself } = node;
-      const steps = stepsOf(plan.definition, node).map(({ name }) => name);
+      const steps = stepsOf(spec.definition, node).map(({ name }) => name);
       const kind = [role, packageManager, ...steps].join();
-      const shared = kinds.get(kind) ?? kindData(plan, nodePlan, templates);
+      const shared = kinds.get(kind) ?? kindData(spec, nodeSpec, templates);
       kinds.set(kind, shared);
-      const own = groupsText(nodeValues(plan, nodePlan, loginPublicKey), !joinsItself);
+      const own = groupsText(nodeValues(spec, nodeSpec, loginPublicKey), !joinsItself);
       const installed = secrets.filter(({ installAs }) => installAs !== undefined);
       return render("node", {
         ...shared,
@@ -75,7 +75,7 @@ export function scriptRenderer(
     sharedFiles: new Map([
       ...[...templates.library].map(([libraryFile, text]) => [`lib/${libraryFile}`, text] as const),
       [operationValuesFile, operations],
-      ...addonFiles(plan.definition),
+      ...addonFiles(spec.definition),
       ...check ? [[applicationCheckFile, check.text] as const] : [],
     ]),
   };
@@ -83,7 +83,7 @@ export function scriptRenderer(
 
 /** Renders a template by its name, with what all templates may use. */
 export function templateRenderer(
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   { texts }: Templates,
 ): (template: string, data: object) => string {
   const eta = new Eta({ autoEscape: false, autoTrim: false, varName: "it" });
@@ -104,12 +104,12 @@ interface KindData {
 }
 
 function kindData(
-  plan: ClusterPlan,
-  nodePlan: NodePlan,
+  spec: ClusterSpec,
+  nodeSpec: NodeSpec,
   { library }: Templates,
 ): KindData {
-  const { definition } = plan;
-  const { node } = nodePlan;
+  const { definition } = spec;
+  const { node } = nodeSpec;
   const { joinsItself } = node;
   const hooks = userHooks(definition, node.role);
   const libraryFiles = bootLibrary(definition, node);
@@ -117,7 +117,7 @@ function kindData(
     comment: ["The hooks and the lists below, and all services that hakube can install"],
     values: {
       own_hooks: hooks.map(({ name }) => name),
-      ...(joinsItself ? { autoscaling_signer: autoscalingSigner } : removalValues(plan, nodePlan)),
+      ...(joinsItself ? { autoscaling_signer: autoscalingSigner } : removalValues(spec, nodeSpec)),
     },
   };
   const values = {
@@ -125,10 +125,10 @@ function kindData(
     library_sha256: libraryDigest(library, libraryFiles),
   };
   return {
-    values: groupsText([...sharedValues(plan, node), others], !joinsItself),
+    values: groupsText([...sharedValues(spec, node), others], !joinsItself),
     library: groupsText([{ comment: [], values }]),
     hooks,
-    labels: node.role === "master" ? nodeLabels(plan) : [],
+    labels: node.role === "master" ? nodeLabels(spec) : [],
     nodeSteps: stepLines(stepsOf(definition, node), definition, node),
     clusterSteps: stepLines(clusterStepsOf(definition, node), definition, node),
   };
@@ -154,7 +154,7 @@ function userHooks({ hooks }: ClusterDefinition, role: NodeDefinition["role"]): 
 }
 
 /** The nodes with labels, in the definition's order. Labels are sorted. */
-function nodeLabels({ nodes }: ClusterPlan): KindData["labels"] {
+function nodeLabels({ nodes }: ClusterSpec): KindData["labels"] {
   return nodes.map(({ node: { nodeName, labels } }) => ({
     nodeName,
     labels: Object.entries(labels).sort().map(([key, value]) => `${key}=${value}`),

@@ -1,5 +1,5 @@
-import type { CertificatePlan, ClusterPlan } from "../plan/plan.ts";
 import type { Ports } from "../ports.ts";
+import type { CertificateSpec, ClusterSpec } from "../spec/spec.ts";
 import type { WrittenFile } from "./asset_writer.ts";
 import { ensureCAs, ensureLeafCertificates } from "./certificates.ts";
 import { changeAssets } from "./change_assets.ts";
@@ -11,13 +11,13 @@ import { changeAssets } from "./change_assets.ts";
  * @throws AssetsError if there are no assets, if another process uses them, or if a CA is damaged or missing
  */
 export async function renewLeaves(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   directory: string,
   ports: Pick<Ports, "files" | "clock" | "random">,
-  isForced: (leaf: CertificatePlan) => boolean,
+  isForced: (leaf: CertificateSpec) => boolean,
 ): Promise<readonly WrittenFile[]> {
-  return await changeAssets(plan, directory, ports, async (secrets) => {
-    const { byName } = await ensureCAs(secrets, plan, ports);
-    await ensureLeafCertificates(secrets, plan, byName, ports, isForced);
+  return await changeAssets(spec, directory, ports, async (secrets) => {
+    const { byName } = await ensureCAs(secrets, spec, ports);
+    await ensureLeafCertificates(secrets, spec, byName, ports, isForced);
   });
 }

@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { assetPaths, type ClusterPlan } from "../plan/plan.ts";
 import type { Ports } from "../ports.ts";
+import { assetPaths, type ClusterSpec } from "../spec/spec.ts";
 import { ensureCAs, ensureLeafCertificates } from "./certificates.ts";
 import { changeAssets } from "./change_assets.ts";
 import { sha256 } from "./digest.ts";
@@ -15,18 +15,18 @@ import { ensureSharedSecrets } from "./shared_secrets.ts";
  * @throws AssetsError if another process uses the assets
  */
 export async function repairRotations(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   directory: string,
   ports: Pick<Ports, "files" | "clock" | "random">,
 ): Promise<void> {
   const manifest = await readManifest(ports.files, directory);
   if (manifest === undefined || Object.keys(manifest.files).length === 0) return;
-  await new SshKeyAssets(plan, directory, ports).repair();
+  await new SshKeyAssets(spec, directory, ports).repair();
   const { encryptionKey, serviceAccountKey, serviceAccountPublicKey } = assetPaths;
   const rotated = [
     [encryptionKey],
     [serviceAccountKey, serviceAccountPublicKey],
-    [...plan.cas, ...plan.certificates]
+    [...spec.cas, ...spec.certificates]
       .flatMap(({ certificatePath, keyPath }) => [certificatePath, keyPath]),
   ];
   const newSecrets = new NewSecrets(ports.files, directory);
@@ -37,19 +37,19 @@ export async function repairRotations(
     const isRecorded = files.every((bytes, index) =>
       bytes === undefined || manifest.files[paths[index] ?? ""] === sha256(bytes)
     );
-    if (!isRecorded) return await completeSecrets(plan, directory, ports);
+    if (!isRecorded) return await completeSecrets(spec, directory, ports);
   }
 }
 
 /** Checks all secrets, records them in the manifest, and renews the certificates that are not from the current CAs. */
 async function completeSecrets(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   directory: string,
   ports: Pick<Ports, "files" | "clock" | "random">,
 ): Promise<void> {
-  await changeAssets(plan, directory, ports, async (secrets) => {
+  await changeAssets(spec, directory, ports, async (secrets) => {
     await ensureSharedSecrets(secrets, ports.random);
-    const { byName } = await ensureCAs(secrets, plan, ports);
-    await ensureLeafCertificates(secrets, plan, byName, ports);
+    const { byName } = await ensureCAs(secrets, spec, ports);
+    await ensureLeafCertificates(secrets, spec, byName, ports);
   });
 }

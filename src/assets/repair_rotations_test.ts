@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
 import { Rendering } from "../../tests/support/in_process/rendering.ts";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
-import { planCluster } from "../plan/plan_cluster.ts";
+import { clusterSpec } from "../spec/cluster_spec.ts";
 import { repairRotations } from "./repair_rotations.ts";
 import { ServiceAccountKeyAssets } from "./rotate_shared_keys.ts";
 import { SshKeyAssets } from "./rotate_ssh_keys.ts";
 
 const { masters: [master, other] } = resolvedDefinition();
 const small = { masters: [master, other].filter((node) => node !== undefined), workers: [] };
-const plan = planCluster(resolvedDefinition(small));
+const spec = clusterSpec(resolvedDefinition(small));
 
 type Change = (rendering: Rendering<MemoryFiles>) => Promise<unknown>;
 
@@ -24,7 +24,7 @@ async function killEverywhere(prepare: Change, change: Change, next: Change): Pr
   }
 }
 
-const sshKeys = (rendering: Rendering<MemoryFiles>) => new SshKeyAssets(plan, "/assets", rendering);
+const sshKeys = (rendering: Rendering<MemoryFiles>) => new SshKeyAssets(spec, "/assets", rendering);
 const adoptSshKeys: Change = async (rendering) => {
   const keys = sshKeys(rendering);
   await keys.adopt(await keys.started());
@@ -37,7 +37,7 @@ Deno.test("repairRotations() completes new SSH keys, and tells them from edits b
     rendering.files.edit(script, `${rendering.files.text(script)}echo edited\n`);
   };
   const changes = await killEverywhere(startAndEdit, adoptSshKeys, async (rendering) => {
-    await repairRotations(plan, "/assets", rendering);
+    await repairRotations(spec, "/assets", rendering);
     await assert.rejects(rendering.check(small), /^AssetsError: \S*m1\.sh was edited$/);
     await adoptSshKeys(rendering);
     assert.match(rendering.files.text("/assets/scripts/m1.sh"), /echo edited/);
@@ -55,9 +55,9 @@ Deno.test("renderAssets() works after new keys were interrupted", async () => {
     (rendering) => rendering.render(small),
   );
   const advance: Change = (rendering) =>
-    new ServiceAccountKeyAssets({ plan, directory: "/assets", ports: rendering }).advance();
+    new ServiceAccountKeyAssets({ spec, directory: "/assets", ports: rendering }).advance();
   const changes = await killEverywhere(advance, advance, async (rendering) => {
-    await repairRotations(plan, "/assets", rendering);
+    await repairRotations(spec, "/assets", rendering);
     await rendering.check(small);
     await rendering.render(small);
   });

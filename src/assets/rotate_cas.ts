@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { CAPlan } from "../plan/plan.ts";
+import type { CASpec } from "../spec/spec.ts";
 import { publicMode, secretMode } from "./asset_inventory.ts";
 import { ensureCAs, ensureLeafCertificates } from "./certificates.ts";
 import { changeAssets } from "./change_assets.ts";
@@ -20,13 +20,13 @@ import {
 export class CAAssets extends SharedKeyAssets {
   /** After an interruption the CAs may be in different states. Then the earliest one counts. */
   async state(): Promise<RotationState | undefined> {
-    const { cas } = this.options.plan;
+    const { cas } = this.options.spec;
     const positions = await Promise.all(cas.map((ca) => this.#position(ca)));
     return rotationStates[Math.min(...positions)];
   }
 
   /** @returns the index of the CA's state; -1 if its new certificate is missing; infinity if it has no new key */
-  async #position({ keyPath, certificatePath }: CAPlan): Promise<number> {
+  async #position({ keyPath, certificatePath }: CASpec): Promise<number> {
     const newKey = await this.newSecrets.read(keyPath);
     if (newKey === undefined) return Infinity;
     const certificates = splitCertificates(await this.newSecrets.readCurrent(certificatePath));
@@ -38,14 +38,14 @@ export class CAAssets extends SharedKeyAssets {
   }
 
   async advance(): Promise<RotationState> {
-    const { plan, directory, ports } = this.options;
+    const { spec, directory, ports } = this.options;
     const state = nextState(await this.state());
     const create = async () => await privateKeyToPem((await generateKeyPair()).privateKey);
-    const newKeys = new Map<CAPlan, string>();
-    for (const ca of plan.cas) {
+    const newKeys = new Map<CASpec, string>();
+    for (const ca of spec.cas) {
       newKeys.set(ca, await this.newSecrets.ensure(ca.keyPath, create));
     }
-    await changeAssets(plan, directory, ports, async (secrets) => {
+    await changeAssets(spec, directory, ports, async (secrets) => {
       for (const [ca, newKey] of newKeys) {
         if (state === "used") await secrets.writer.put(ca.keyPath, newKey, secretMode);
         else {
@@ -54,18 +54,18 @@ export class CAAssets extends SharedKeyAssets {
         }
       }
       // Renews the certificates that are not from the current CAs.
-      const { byName } = await ensureCAs(secrets, plan, ports);
-      await ensureLeafCertificates(secrets, plan, byName, ports);
+      const { byName } = await ensureCAs(secrets, spec, ports);
+      await ensureLeafCertificates(secrets, spec, byName, ports);
     });
     return state;
   }
 
   async finish(): Promise<void> {
-    for (const { keyPath } of this.options.plan.cas) await this.newSecrets.finish(keyPath);
+    for (const { keyPath } of this.options.spec.cas) await this.newSecrets.finish(keyPath);
   }
 
   async #acceptedCertificates(
-    ca: CAPlan,
+    ca: CASpec,
     newKey: string,
     state: "accepted" | "only",
   ): Promise<string> {
@@ -79,7 +79,7 @@ export class CAAssets extends SharedKeyAssets {
    * Creates the certificate of the new CA. API servers also get one that the old CA has signed, and send it to their
    * clients. So pods that only know the old CA keep working until they restart.
    */
-  async #certifyNewCA(ca: CAPlan, oldCertificate: string, newKey: string): Promise<string> {
+  async #certifyNewCA(ca: CASpec, oldCertificate: string, newKey: string): Promise<string> {
     const { ports, directory } = this.options;
     const keys = await keyPairFromPem(newKey);
     if (keys === undefined) throw new Error(`${ca.keyPath}.new is damaged`);

@@ -3,12 +3,12 @@ import { X509Certificate } from "node:crypto";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
 import { Rendering } from "../../tests/support/in_process/rendering.ts";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
-import { planCluster } from "../plan/plan_cluster.ts";
+import { clusterSpec } from "../spec/cluster_spec.ts";
 import { splitCertificates } from "./pki/certificate_details.ts";
 import { repairRotations } from "./repair_rotations.ts";
 import { CAAssets } from "./rotate_cas.ts";
 
-const plan = planCluster(resolvedDefinition());
+const spec = clusterSpec(resolvedDefinition());
 const states = ["accepted", "used", "only"] as const;
 
 async function rendered() {
@@ -16,11 +16,11 @@ async function rendered() {
   await rendering.render();
   const read = async (path: string) =>
     new TextDecoder().decode(await rendering.files.read(`/assets/${path}`));
-  const options = { plan, directory: "/assets", ports: rendering };
+  const options = { spec, directory: "/assets", ports: rendering };
   /** The certificates of each CA, and one that the CA has issued. */
   const certificates = async () =>
-    await Promise.all(plan.cas.map(async ({ name, certificatePath }) => {
-      const leaf = plan.certificates.find(({ ca }) => ca === name)?.certificatePath;
+    await Promise.all(spec.cas.map(async ({ name, certificatePath }) => {
+      const leaf = spec.certificates.find(({ ca }) => ca === name)?.certificatePath;
       return {
         ca: splitCertificates(await read(certificatePath)).map((pem) => new X509Certificate(pem)),
         leaf: leaf === undefined ? undefined : new X509Certificate(await read(leaf)),
@@ -46,7 +46,7 @@ Deno.test("CAs are replaced in states that every command understands", async () 
       const accepted = ca.map(({ fingerprint256 }) => fingerprint256);
       assert.equal(accepted.includes(old?.fingerprint256 ?? ""), state !== "only");
       assert.equal(ca[0]?.fingerprint256 === old?.fingerprint256, state === "accepted");
-      assert.ok(isFrom(leaf, ca.slice(0, 1)), `${plan.cas[index]?.name} ${state}`);
+      assert.ok(isFrom(leaf, ca.slice(0, 1)), `${spec.cas[index]?.name} ${state}`);
     }
     await rendering.check();
     assert.equal((await rendering.render()).written.length, 0);
@@ -77,13 +77,13 @@ const small = {
 /** @returns whether the replacement was killed when it had changed `n` files on its way to this state */
 async function killAfter(n: number, state: typeof states[number]): Promise<boolean> {
   const rendering = new Rendering(new MemoryFiles());
-  const smallPlan = planCluster(resolvedDefinition(small));
-  const cas = () => new CAAssets({ plan: smallPlan, directory: "/assets", ports: rendering });
+  const smallSpec = clusterSpec(resolvedDefinition(small));
+  const cas = () => new CAAssets({ spec: smallSpec, directory: "/assets", ports: rendering });
   await rendering.render(small);
   while (states[states.indexOf(state) - 1] !== await cas().state()) await cas().advance();
   const wasKilled = await rendering.files.killAfter(n, () => cas().advance());
   // Every command does this first.
-  await repairRotations(smallPlan, "/assets", rendering);
+  await repairRotations(smallSpec, "/assets", rendering);
   await rendering.check(small);
   while (await cas().state() !== "only") await cas().advance();
   await cas().finish();

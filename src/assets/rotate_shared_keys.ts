@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import { assetPaths, type ClusterPlan } from "../plan/plan.ts";
-import type { EncryptionKey } from "../plan/secret_documents.ts";
 import type { Ports } from "../ports.ts";
+import type { EncryptionKey } from "../spec/secret_documents.ts";
+import { assetPaths, type ClusterSpec } from "../spec/spec.ts";
 import { publicMode, secretMode } from "./asset_inventory.ts";
 import { changeAssets } from "./change_assets.ts";
 import {
@@ -41,7 +41,7 @@ export abstract class SharedKeyAssets {
 }
 
 export interface SharedKeyOptions {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   readonly directory: string;
   readonly ports: Pick<Ports, "files" | "clock" | "random">;
 }
@@ -129,8 +129,8 @@ export class EncryptionKeyAssets extends SharedKeyAssets {
   }
 
   async #replaceKeys(keys: readonly EncryptionKey[]): Promise<void> {
-    const { plan, directory, ports } = this.options;
-    await changeAssets(plan, directory, ports, async ({ writer }) => {
+    const { spec, directory, ports } = this.options;
+    await changeAssets(spec, directory, ports, async ({ writer }) => {
       await writer.put(encryptionKeyPath, formatEncryptionKeys(keys), secretMode);
     });
   }
@@ -164,7 +164,7 @@ export class ServiceAccountKeyAssets extends SharedKeyAssets {
   }
 
   async advance(): Promise<RotationState> {
-    const { plan, directory, ports } = this.options;
+    const { spec, directory, ports } = this.options;
     const state = nextState(await this.state());
     const create = async () => await privateKeyToPem((await generateKeyPair()).privateKey);
     const key = await this.newSecrets.ensure(signingKeyPath, create);
@@ -177,7 +177,7 @@ export class ServiceAccountKeyAssets extends SharedKeyAssets {
       used: `${own}# until ${now}\n${others}`,
       only: own,
     };
-    await changeAssets(plan, directory, ports, async ({ writer }) => {
+    await changeAssets(spec, directory, ports, async ({ writer }) => {
       // The public keys first: they always include the current key.
       await writer.put(publicKeysPath, accepted[state], publicMode);
       if (state !== "accepted") await writer.put(signingKeyPath, key, secretMode);

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
 import { Rendering } from "../../tests/support/in_process/rendering.ts";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
-import { planCluster } from "../plan/plan_cluster.ts";
+import { clusterSpec } from "../spec/cluster_spec.ts";
 import { CAAssets } from "./rotate_cas.ts";
 import { EncryptionKeyAssets, ServiceAccountKeyAssets } from "./rotate_shared_keys.ts";
 
-const plan = planCluster(resolvedDefinition());
+const spec = clusterSpec(resolvedDefinition());
 const encryptionKey = "/assets/pki/kubernetes/encryption.key";
 const publicKey = "/assets/pki/kubernetes/sa.pub";
 const signingKey = "/assets/pki/kubernetes/sa.key";
@@ -15,7 +15,7 @@ async function rendered() {
   const rendering = new Rendering(new MemoryFiles());
   await rendering.render();
   const read = async (path: string) => new TextDecoder().decode(await rendering.files.read(path));
-  return { rendering, read, options: { plan, directory: "/assets", ports: rendering } };
+  return { rendering, read, options: { spec, directory: "/assets", ports: rendering } };
 }
 
 Deno.test("the encryption key: masters know the new key before it is used, and the old one until the end", async () => {

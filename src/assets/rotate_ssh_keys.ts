@@ -1,6 +1,6 @@
 import { mapLimit } from "../concurrency.ts";
-import { type ClusterPlan, scriptPath, sshKeyPath } from "../plan/plan.ts";
 import type { Ports } from "../ports.ts";
+import { type ClusterSpec, scriptPath, sshKeyPath } from "../spec/spec.ts";
 import { fileConcurrency, publicMode, secretMode } from "./asset_inventory.ts";
 import { changeAssets } from "./change_assets.ts";
 import { sha256 } from "./digest.ts";
@@ -21,13 +21,13 @@ export interface NewSshKey {
 
 /** Replaces the cluster's SSH keys in the assets. */
 export class SshKeyAssets {
-  readonly #plan: ClusterPlan;
+  readonly #plan: ClusterSpec;
   readonly #directory: string;
   readonly #ports: Pick<Ports, "files" | "random">;
   readonly #new: NewSecrets;
 
-  constructor(plan: ClusterPlan, directory: string, ports: Pick<Ports, "files" | "random">) {
-    this.#plan = plan;
+  constructor(spec: ClusterSpec, directory: string, ports: Pick<Ports, "files" | "random">) {
+    this.#plan = spec;
     this.#directory = directory;
     this.#ports = ports;
     this.#new = new NewSecrets(ports.files, directory);

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
 import { Rendering } from "../../tests/support/in_process/rendering.ts";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
-import { planCluster } from "../plan/plan_cluster.ts";
+import { clusterSpec } from "../spec/cluster_spec.ts";
 import { SshKeyAssets } from "./rotate_ssh_keys.ts";
 
-const plan = planCluster(resolvedDefinition());
+const spec = clusterSpec(resolvedDefinition());
 const key = "/assets/pki/ssh/m0_ed25519";
 const script = "/assets/scripts/m0.sh";
 
@@ -13,7 +13,7 @@ async function renderedKeys() {
   const rendering = new Rendering(new MemoryFiles());
   await rendering.render();
   const read = async (path: string) => new TextDecoder().decode(await rendering.files.read(path));
-  return { rendering, read, keys: new SshKeyAssets(plan, "/assets", rendering) };
+  return { rendering, read, keys: new SshKeyAssets(spec, "/assets", rendering) };
 }
 
 Deno.test("adopt() replaces the keys, also in the scripts, and the next render changes nothing", async () => {

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { z } from "zod";
 import { parseJson } from "../formats/read_json.ts";
-import { assetPaths } from "../plan/plan.ts";
 import type { Files } from "../ports.ts";
+import { assetPaths } from "../spec/spec.ts";
 import { LocalFiles } from "./local_files.ts";
 import { localPaths } from "./local_paths.ts";
 

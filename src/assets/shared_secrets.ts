@@ -1,7 +1,7 @@
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { AssetsError } from "../errors.ts";
-import { assetPaths, type ClusterPlan, sshKeyPath } from "../plan/plan.ts";
 import type { Random } from "../ports.ts";
+import { assetPaths, type ClusterSpec, sshKeyPath } from "../spec/spec.ts";
 import { publicMode, secretMode } from "./asset_inventory.ts";
 import { encryptionKeyBytes, hasEncryptionKeys, makeEncryptionKey } from "./encryption_keys.ts";
 import { createEd25519KeyFile, extractPublicKey } from "./openssh_key.ts";
@@ -71,12 +71,12 @@ async function ensureServiceAccountKey(secrets: SecretStore): Promise<void> {
  */
 export async function ensureSshKey(
   secrets: SecretStore,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   nodeName: string,
   random: Random,
 ): Promise<string> {
-  const path = sshKeyPath(plan.definition, nodeName);
-  const comment = sshKeyComment(plan.definition, nodeName);
+  const path = sshKeyPath(spec.definition, nodeName);
+  const comment = sshKeyComment(spec.definition, nodeName);
   const { writer } = secrets;
   const publicPath = `${path}.pub`;
   const existing = await writer.readText(path);

@@ -1,6 +1,6 @@
-import { cloudControllerManagers } from "../plan/cloud/cloud_files.ts";
-import { networkProviders } from "../plan/network/network_providers.ts";
 import type { Files } from "../ports.ts";
+import { cloudControllerManagers } from "../spec/cloud/cloud_files.ts";
+import { networkProviders } from "../spec/network/network_providers.ts";
 import { readBundledText } from "./bundled_files.ts";
 import { builtInPrograms, type Library, programText, readLibrary } from "./scripts/library.ts";
 

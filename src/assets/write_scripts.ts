@@ -1,5 +1,5 @@
 import { mapLimit } from "../concurrency.ts";
-import { type ClusterPlan, scriptPath, sharedScriptPath } from "../plan/plan.ts";
+import { type ClusterSpec, scriptPath, sharedScriptPath } from "../spec/spec.ts";
 import { fileConcurrency, publicMode } from "./asset_inventory.ts";
 import type { AssetWriter } from "./asset_writer.ts";
 import { isRenderedFrom } from "./definition_digest.ts";
@@ -9,7 +9,7 @@ import type { ScriptRenderer } from "./render_script.ts";
 
 /** The paths in the assets of the files that all scripts share. */
 export function sharedPaths(
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   { sharedFiles }: ScriptRenderer,
 ): string[] {
   return [...sharedFiles.keys()].map((name) => sharedScriptPath(definition, name));
@@ -28,16 +28,16 @@ export interface KeptScripts {
  * @param keeps with it, existing scripts stay. It has the manifest of the last render
  */
 export async function writeScripts(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   renderer: ScriptRenderer,
   writer: AssetWriter,
   sshKeys: ReadonlyMap<string, string>,
   keeps?: { readonly manifest: Manifest | undefined },
 ): Promise<KeptScripts> {
-  const { definition, nodes } = plan;
+  const { definition, nodes } = spec;
   const { files = {}, outdatedScripts = [] } = keeps?.manifest ?? {};
   const isCurrent = keeps?.manifest !== undefined &&
-    await matches(keeps.manifest, plan, writer, sshKeys);
+    await matches(keeps.manifest, spec, writer, sshKeys);
   const [edited, outdated, earlier]: [string[], string[], string[]] = [[], [], []];
   const write = async (path: string, text: string): Promise<void> => {
     const existing = keeps && await writer.readText(path);
@@ -79,7 +79,7 @@ export async function writeScripts(
 /** Whether the last render was for the same definition and SSH keys. A new boot script would not fit its library. */
 async function matches(
   manifest: Manifest,
-  { definition, nodes }: ClusterPlan,
+  { definition, nodes }: ClusterSpec,
   writer: AssetWriter,
   sshKeys: ReadonlyMap<string, string>,
 ): Promise<boolean> {

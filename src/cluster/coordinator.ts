@@ -24,7 +24,7 @@ export async function findCoordinators(cluster: LiveCluster): Promise<string[]> 
   const isBusy = (name: string): number =>
     Number(cluster.runs.nodes.get(name)?.greeting.run !== null);
   if (ready.length > 0) return ready.toSorted((one, other) => isBusy(one) - isBusy(other));
-  const { clusterName } = cluster.plan.definition;
+  const { clusterName } = cluster.spec.definition;
   throw new UnreadableError(`no API server of "${clusterName}" is ready`, [
     "to see what is wrong: hakube status DEFINITION",
   ]);

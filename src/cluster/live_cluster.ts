@@ -2,17 +2,17 @@ import type { ChangeableAssets } from "../assets/change_assets.ts";
 import type { CheckedAssets } from "../assets/check_assets.ts";
 import type { CheckedDefinition } from "../definition/check_definition.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
-import type { ClusterPlan } from "../plan/plan.ts";
 import type { Ports } from "../ports.ts";
 import type { UserSecrets } from "../runs/bundle.ts";
 import { type ConnectedNode, type ConnectedNodes, pauseSeconds } from "../runs/connect_nodes.ts";
 import type { NodeGreeting } from "../runs/launcher.ts";
 import type { OnProgress } from "../runs/run_events.ts";
 import type { ScriptRuns } from "../runs/script_runs.ts";
+import type { ClusterSpec } from "../spec/spec.ts";
 
 /** A definition and its rendered assets. */
 export interface LoadedCluster {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   readonly assets: CheckedAssets;
   readonly warnings: CheckedDefinition["warnings"];
 }
@@ -27,7 +27,7 @@ export interface WorkContext {
 }
 
 /** A cluster that is loaded once, and whose nodes hakube has logged in to once. It knows no terminal and no options. */
-export interface LiveCluster extends WorkContext, Pick<LoadedCluster, "plan"> {
+export interface LiveCluster extends WorkContext, Pick<LoadedCluster, "spec"> {
   readonly assets: ChangeableAssets;
   /** Paths of the assets that a render will write before the first stage. {@link assets} has their new content. */
   readonly pendingFiles: readonly string[];

@@ -28,7 +28,7 @@ const maxHints = 5;
 
 /** Lines for a plan that goes on without the workers that do not answer. */
 export function lostWorkerHints(cluster: LiveCluster): string[] {
-  return cluster.plan.definition.workers
+  return cluster.spec.definition.workers
     .filter(({ nodeName }) => cluster.runs.failures.get(nodeName)?.failure === "unreachable")
     .slice(0, maxHints)
     .map((node) =>

@@ -1,8 +1,8 @@
 import type { ClusterRecord } from "../assets/cluster_record.ts";
 import { type ClusterDefinition, namesOf } from "../definition/cluster_definition.ts";
 import { PreconditionError } from "../errors.ts";
-import { assetPaths } from "../plan/plan.ts";
 import type { NodeGreeting } from "../runs/launcher.ts";
+import { assetPaths } from "../spec/spec.ts";
 import { listNames } from "../text.ts";
 
 /**

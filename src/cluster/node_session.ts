@@ -1,9 +1,9 @@
 import type { z } from "zod";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import { ConnectionError } from "../errors.ts";
-import type { ClusterPlan } from "../plan/plan.ts";
 import type { SshConnection } from "../ports.ts";
 import type { AnswerTypes, RequestSession } from "../runs/request_session.ts";
+import type { ClusterSpec } from "../spec/spec.ts";
 import {
   openStateSession,
   type StateAnswer,
@@ -15,7 +15,7 @@ import { readAgainHint, UnansweredError } from "./required_facts.ts";
 
 /** What all sessions of one observation share. */
 export interface SessionSettings {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   /** Text of `lib/sessions/state.sh`. */
   readonly program: string;
   /** Whether hakube knows that this node has joined. Otherwise it may be an empty machine, with nothing to report. */
@@ -33,7 +33,7 @@ function isBlank(answer: unknown): boolean {
 
 /** Starts the state program on a node with the first request, and remembers its answers. */
 export class NodeSession implements NodeQuestions, AsyncDisposable {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   readonly #schemas: Record<string, z.ZodType> = {};
   readonly #answers = new Map<string, Promise<unknown>>();
   #session: Promise<RequestSession<AnswerTypes>> | undefined;
@@ -43,7 +43,7 @@ export class NodeSession implements NodeQuestions, AsyncDisposable {
     private readonly connection: SshConnection,
     private readonly access: SessionSettings,
   ) {
-    this.plan = access.plan;
+    this.spec = access.spec;
   }
 
   hasAsked(request: string): boolean {

@@ -7,7 +7,7 @@
 import type { z } from "zod";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import type { ConnectionError } from "../errors.ts";
-import type { ClusterPlan } from "../plan/plan.ts";
+import type { ClusterSpec } from "../spec/spec.ts";
 import type { StateAnswer, StateRequest } from "./facts/state_protocol.ts";
 
 /** A fact about the whole cluster. `absent`: the cluster says that there is none. `unreadable`: no master could tell. */
@@ -44,7 +44,7 @@ export function knownOr<Value, Other>(fact: Fact<Value>, otherwise: Other): Valu
 /** `lib/sessions/state.sh` on one node. It sends each request only once, however many facts need the answer. */
 export interface NodeQuestions {
   readonly node: NodeDefinition;
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   /** Sends a request of the protocol. @throws ConnectionError */
   ask<Request extends StateRequest>(
     request: Request,
@@ -71,7 +71,7 @@ export interface ClusterFactReader<Value> extends Reading<Fact<Value>> {
   /** Names the fact in messages, for example `the list of nodes`. */
   readonly title: string;
   /** Whether no other master has to be asked. Default: the first value is enough. */
-  isEnough?(value: Value, plan: ClusterPlan): boolean;
+  isEnough?(value: Value, spec: ClusterSpec): boolean;
   /** Picks one of the values that several masters have returned. Default: the first, in the definition's order. */
   choose?(values: readonly (readonly [NodeDefinition, Value])[]): Value | undefined;
 }

@@ -56,11 +56,11 @@ export async function observeNodes<Readers extends FactReaders>(
 export async function observe<Readers extends FactReaders>(
   cluster: LiveCluster,
   readers: Readers,
-  nodes: readonly NodeDefinition[] = allNodes(cluster.plan.definition),
+  nodes: readonly NodeDefinition[] = allNodes(cluster.spec.definition),
 ): Promise<Observation<Readers>> {
-  const { plan, runs, concurrency, nodesOfOtherClusters, ports: { clock } } = cluster;
+  const { spec, runs, concurrency, nodesOfOtherClusters, ports: { clock } } = cluster;
   const seen = await observeNodes({
-    plan,
+    spec,
     clock,
     hasJoined: ({ nodeName }) => runs.nodes.get(nodeName)?.greeting.joined ?? false,
     concurrency,
@@ -203,7 +203,7 @@ class Observer {
     return group.every((reader) => {
       const fact = this.#results.get(reader)?.get(nodeName) as Fact<unknown>;
       if (fact.kind !== "known") return fact.kind === "absent";
-      return reader.isEnough?.(fact.value, this.access.plan) ?? true;
+      return reader.isEnough?.(fact.value, this.access.spec) ?? true;
     });
   }
 

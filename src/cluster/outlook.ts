@@ -68,7 +68,7 @@ const charts: ClusterFactReader<string[]> = {
 
 /** Holds the cluster against the version of its definition. */
 export async function readOutlook(cluster: LiveCluster): Promise<Outlook> {
-  const { kubernetesVersion: version, masters } = cluster.plan.definition;
+  const { kubernetesVersion: version, masters } = cluster.spec.definition;
   const [seen, records] = await Promise.all([
     observe(cluster, { metrics, charts }),
     readRecords(cluster),
@@ -97,9 +97,9 @@ export async function readOutlook(cluster: LiveCluster): Promise<Outlook> {
 
 /** @returns undefined if no master can tell */
 async function readRecords(
-  { masters, runs, assets, plan }: LiveCluster,
+  { masters, runs, assets, spec }: LiveCluster,
 ): Promise<readonly AddonRecord[] | undefined> {
-  if (plan.definition.addons.length === 0 && !assets.clusterRecord?.hasHadAddons) return [];
+  if (spec.definition.addons.length === 0 && !assets.clusterRecord?.hasHadAddons) return [];
   for (const { connection, node } of masters) {
     try {
       await using session = await AddonSession.open(

@@ -12,7 +12,7 @@ import { noRecordError } from "./no_cluster.ts";
  * @throws PreconditionError when the assets have none
  */
 export function assertClusterInstalled(
-  { plan: { definition }, assets }: Pick<LoadedCluster, "plan" | "assets">,
+  { spec: { definition }, assets }: Pick<LoadedCluster, "spec" | "assets">,
 ): ClusterRecord {
   if (assets.clusterRecord !== undefined) return assets.clusterRecord;
   throw noRecordError(definition);
@@ -26,8 +26,8 @@ export function assertClusterInstalled(
  */
 export async function findNodesOfOtherClusters(
   nodes: ReadonlyMap<string, { readonly greeting: Pick<NodeGreeting, "caSha256"> }>,
-  { plan: { definition: { clusterName } }, assets }: {
-    readonly plan: { readonly definition: { readonly clusterName: string } };
+  { spec: { definition: { clusterName } }, assets }: {
+    readonly spec: { readonly definition: { readonly clusterName: string } };
     readonly assets: Pick<LoadedCluster["assets"], "read">;
   },
   allowed: readonly string[] = [],

@@ -5,7 +5,7 @@ import { confirmQuorumLoss, findNodesOfOtherClusters } from "./preconditions.ts"
 
 const ca = new TextEncoder().encode("the CA of this cluster");
 const cluster = {
-  plan: { definition: { clusterName: "lab" } },
+  spec: { definition: { clusterName: "lab" } },
   assets: { read: () => Promise.resolve(ca) },
 };
 const nodes = new Map([

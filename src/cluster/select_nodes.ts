@@ -1,8 +1,8 @@
 import { allNodes, namesOf, type NodeDefinition } from "../definition/cluster_definition.ts";
+import type { ClusterSpec } from "../spec/spec.ts";
 import { quote } from "../text.ts";
 import { didYouMean } from "../definition/suggest.ts";
 import { UsageError } from "../errors.ts";
-import type { ClusterPlan } from "../plan/plan.ts";
 import type { LiveCluster } from "./live_cluster.ts";
 import { withoutGone } from "./lost_workers.ts";
 import type { Observation } from "./observation.ts";
@@ -11,7 +11,7 @@ import { unlessDown } from "./required_facts.ts";
 
 /** Returns the named nodes, or all, in the definition's order. @throws UsageError for an unknown name */
 export function selectNodes(
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   names: readonly string[],
 ): NodeDefinition[] {
   const nodes = allNodes(definition);
@@ -25,8 +25,8 @@ export function selectNodes(
 }
 
 /** Returns the node with this name. @throws UsageError when there is none */
-export function selectNode(plan: ClusterPlan, name: string): NodeDefinition {
-  const [node] = selectNodes(plan, [name]);
+export function selectNode(spec: ClusterSpec, name: string): NodeDefinition {
+  const [node] = selectNodes(spec, [name]);
   if (node === undefined) throw new Error(`"${name}" was not selected`);
   return node;
 }
@@ -36,9 +36,9 @@ export function installedNodes(
   cluster: LiveCluster,
   seen: Observation<{ kubernetesNodes: typeof kubernetesNodes }>,
 ): NodeDefinition[] {
-  const { plan, runs } = cluster;
+  const { spec, runs } = cluster;
   const listed = new Set((unlessDown(seen.kubernetesNodes) ?? []).map(({ name }) => name));
-  return withoutGone(cluster, allNodes(plan.definition)).filter(({ nodeName }) =>
+  return withoutGone(cluster, allNodes(spec.definition)).filter(({ nodeName }) =>
     seen.failures.has(nodeName) || listed.has(nodeName) ||
     Boolean(runs.nodes.get(nodeName)?.greeting.kubeletVersion)
   );

@@ -1,7 +1,7 @@
 import { allNodes, type NodeDefinition } from "../definition/cluster_definition.ts";
 import { apiServerAddress, formatEndpoint } from "../definition/endpoint.ts";
-import { hasJoinedItself } from "../plan/autoscaling.ts";
-import { peerUrl } from "../plan/etcd_environment.ts";
+import { hasJoinedItself } from "../spec/autoscaling.ts";
+import { peerUrl } from "../spec/etcd_environment.ts";
 import { knownOr, type Observation } from "./observation.ts";
 import { computeQuorum, type Quorum } from "./quorum.ts";
 import { certificateStatuses } from "./rules/key_rules.ts";
@@ -39,7 +39,7 @@ export function checkCluster(
   background: Background,
   others: readonly StatusFinding[] = [],
 ): ClusterStatus {
-  const { plan: { definition }, now, mirrors } = background;
+  const { spec: { definition }, now, mirrors } = background;
   const address = formatEndpoint(definition.masterLoadBalancerAddress);
   const findings = [...findAll(seen, background), ...others].toSorted((one, other) =>
     Number(one.severity === "note") - Number(other.severity === "note")
@@ -108,7 +108,7 @@ function memberState(member: EtcdMember | undefined, { state }: Quorum): MasterS
 /** Lists the nodes of the definition in its order, then other nodes of the cluster. */
 function nodeStatuses(
   { kubernetesNodes }: StatusObservation,
-  { plan: { definition }, now }: Background,
+  { spec: { definition }, now }: Background,
 ): NodeStatus[] {
   const defined = allNodes(definition);
   const names = new Set(defined.map(({ nodeName }) => nodeName));

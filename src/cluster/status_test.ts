@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { observedMasters } from "../../tests/support/samples/observed_masters.ts";
-import { planCluster } from "../plan/plan_cluster.ts";
+import { clusterSpec } from "../spec/cluster_spec.ts";
 import type { StateAnswer } from "./facts/state_protocol.ts";
 import { checkCluster } from "./status.ts";
 import { certificateEnding } from "../../tests/support/samples/node_certificate.ts";
@@ -15,17 +15,17 @@ import {
 type Answer = StateAnswer<"status">;
 
 const now = new Date("2026-11-28T00:00:00Z");
-const plan = planCluster(
+const spec = clusterSpec(
   resolvedDefinition({ autoscaling: { namePrefix: "auto-", packageManager: "apt" } }),
 );
 
 /** Lists the findings as `RULE` or `NODE RULE`, with `(note)` behind notes. */
 function findings(
   change: (answer: Answer, nodeName: string) => Answer,
-  { definition = plan.definition } = {},
+  { definition = spec.definition } = {},
 ): string[] {
-  const other = planCluster(definition);
-  return checkCluster(observedMasters(plan, change), { plan: other, now }).findings
+  const other = clusterSpec(definition);
+  return checkCluster(observedMasters(spec, change), { spec: other, now }).findings
     .map(({ rule, node, severity }) =>
       `${node === undefined ? "" : `${node} `}${rule}` +
       (severity === "note" ? " (note)" : "")
@@ -61,7 +61,7 @@ function addingNode(name: string, node: ListedNode = {}) {
 }
 
 Deno.test("checkCluster() finds no problems in a healthy cluster", () => {
-  const status = checkCluster(observedMasters(plan), { plan, now });
+  const status = checkCluster(observedMasters(spec), { spec, now });
   assert.deepEqual(status.findings, []);
   assert.equal(status.healthy, true);
   assert.deepEqual(status.masters[0], {
@@ -286,7 +286,7 @@ for (const [title, change, expected] of rules) {
 
 Deno.test("checkCluster() reports masters that have the virtual IP at the same time", () => {
   const definition = {
-    ...plan.definition,
+    ...spec.definition,
     loadBalancer: { type: "keepalived", interface: undefined, virtualRouterId: 51 },
   } as const;
   const held = (...masters: readonly string[]) =>
@@ -303,7 +303,7 @@ Deno.test("checkCluster() names the command that replaces a certificate or a CA"
   const command = (file: string): string | undefined => {
     const line = `/etc/etcd/pki/server.crt\t${certificateEnding("2027-11-01")}`;
     const change = replacing("master", line, `${file}\t${certificateEnding("2026-12-20")}`, "m1");
-    const [finding] = checkCluster(observedMasters(plan, change), { plan, now }).findings;
+    const [finding] = checkCluster(observedMasters(spec, change), { spec, now }).findings;
     return finding?.message.split("; to renew: ")[1];
   };
   assert.equal(command("/etc/etcd/pki/server.crt"), "hakube certs renew DEFINITION");
@@ -325,13 +325,13 @@ Deno.test("checkCluster() accepts any answer from a node", () => {
   ];
   for (const text of hostile) {
     const all = (part: object) => Object.fromEntries(Object.keys(part).map((key) => [key, text]));
-    const observations = observedMasters(plan, ({ etcd, master, cluster }) => ({
+    const observations = observedMasters(spec, ({ etcd, master, cluster }) => ({
       etcd: all(etcd),
       master: all(master),
       cluster: all(cluster),
     } as Answer));
     assert.equal(
-      checkCluster(observations, { plan, now }).healthy,
+      checkCluster(observations, { spec, now }).healthy,
       false,
       JSON.stringify(text.slice(0, 20)),
     );
@@ -344,12 +344,12 @@ Deno.test("checkCluster() says that etcd is slow, and names the disk or the proc
     m1: "100 2 1000 3\n104 2.1 1010 15.3\n",
     m2: "100 2 1000 3\n104 5.9 1002 7\n",
   };
-  const observations = observedMasters(plan, (answer, nodeName) => ({
+  const observations = observedMasters(spec, (answer, nodeName) => ({
     ...answer,
     etcd: { ...answer.etcd, health: answer.etcd.health.replaceAll("true", "false") },
     master: { ...answer.master, etcdWaits: waits[nodeName] ?? "" },
   }));
-  const status = checkCluster(observations, { plan, now });
+  const status = checkCluster(observations, { spec, now });
   assert.deepEqual(status.masters.map(({ etcd }) => etcd), ["slow", "slow", "slow"]);
   const found = status.findings.map(({ rule, node, message }) => `${rule} ${node}: ${message}`);
   assert.equal(found.length, 5, found.join("\n"));
@@ -363,8 +363,8 @@ Deno.test("checkCluster() says that etcd is slow, and names the disk or the proc
 Deno.test("checkCluster() lowers the limits for certificates with a short life, but not for CAs", () => {
   const clusterConfiguration = { certificateValidityPeriod: "720h" };
   const definition = {
-    ...plan.definition,
-    kubeadm: { ...plan.definition.kubeadm, clusterConfiguration },
+    ...spec.definition,
+    kubeadm: { ...spec.definition.kubeadm, clusterConfiguration },
   };
   const endingOn = (date: string, file = "server") =>
     findings(

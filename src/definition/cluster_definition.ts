@@ -290,7 +290,7 @@ export interface Pack {
   readonly file: string;
   /** Lowercase hex. */
   readonly sha256: string;
-  /** Where `hakube pack` downloads: the definition's `mirrors` as written. A plan has only those that nodes use. */
+  /** Where `hakube pack` downloads: the definition's `mirrors` as written. A spec has only those that nodes use. */
   readonly packedFrom: Mirrors;
 }
 

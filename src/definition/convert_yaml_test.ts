@@ -4,7 +4,7 @@ import { definitionDeps } from "../../tests/support/samples/definition_deps.ts";
 import { textProblems } from "../../tests/support/in_process/definition_problems.ts";
 import { fc } from "../../tests/support/property/fast_check.ts";
 import { definitionDigest } from "../assets/definition_digest.ts";
-import { releaseCatalog } from "../plan/release_catalog.ts";
+import { releaseCatalog } from "../spec/release_catalog.ts";
 import { checkDefinition } from "./check_definition.ts";
 import { jsoncToYaml } from "./jsonc_to_yaml.ts";
 import { parseDefinition } from "./parse_definition.ts";

@@ -1,5 +1,5 @@
 import { sha256 } from "../assets/digest.ts";
-import type { Download } from "../plan/sources/planned_sources.ts";
+import type { Download } from "../spec/sources/needed_sources.ts";
 import { findArchive, maxAddonBytes } from "./charts.ts";
 import { checksumError } from "./download_error.ts";
 import type { Servers } from "./servers.ts";

@@ -4,7 +4,7 @@ import { didYouMean } from "../definition/suggest.ts";
 import { textFormats } from "../definition/text_formats.ts";
 import { PreconditionError } from "../errors.ts";
 import { parseJson } from "../formats/read_json.ts";
-import { type ChartPlace, lookupUrl } from "../plan/addons/chart_place.ts";
+import { type ChartPlace, lookupUrl } from "../spec/addons/chart_place.ts";
 import { listNames, quote } from "../text.ts";
 import { type ChartIndex, readChartIndex } from "./chart_index.ts";
 import { isStable, newestFirst } from "./chart_versions.ts";

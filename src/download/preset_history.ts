@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { githubReleases, type PresetPin } from "../catalog/presets.ts";
 import { parseJson } from "../formats/read_json.ts";
-import { chartPlace } from "../plan/addons/chart_place.ts";
+import { chartPlace } from "../spec/addons/chart_place.ts";
 import { newestFirst } from "./chart_versions.ts";
 import { type ChartHistory, maxAddonBytes, readHistory } from "./charts.ts";
 import { unusableError } from "./download_error.ts";

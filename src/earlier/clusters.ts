@@ -1,13 +1,13 @@
 import type { CheckedAssets } from "../assets/check_assets.ts";
 import type { ClusterRecord } from "../assets/cluster_record.ts";
+import type { ClusterSpec } from "../spec/spec.ts";
 import { earlierRelease } from "./scripts.ts";
 import { quoteAll } from "../text.ts";
 import { AssetsError, PreconditionError } from "../errors.ts";
-import type { ClusterPlan } from "../plan/plan.ts";
 
 /** @throws AssetsError if the boot scripts need a bundle that this hakube does not make */
 export async function assertScriptsCanRun(
-  { nodes }: ClusterPlan,
+  { nodes }: ClusterSpec,
   assets: Pick<CheckedAssets, "directory" | "script">,
 ): Promise<void> {
   // One render writes all scripts.

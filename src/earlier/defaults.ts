@@ -1,6 +1,6 @@
-import type { ClusterPlan } from "../plan/plan.ts";
 import { clusterSettings, settingChanges } from "../assets/cluster_settings.ts";
 import type { SettingChange } from "../assets/compare_setting.ts";
+import type { ClusterSpec } from "../spec/spec.ts";
 
 /**
  * The settings for which an earlier release had another default, with that value. If you change a default, add it
@@ -35,11 +35,11 @@ export const earlierFlags: readonly string[] = [...earlierDefaults].flatMap(([na
 /** Whether a setting differs only because hakube has another default than the release that installed the cluster. */
 export function isNewDefault(
   { name, from }: Omit<SettingChange, "to">,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
 ): boolean {
   if (!earlierDefaults.get(name)?.some((value) => value === from)) return false;
-  const { definition } = plan;
+  const { definition } = spec;
   const kubeadm = { ...definition.kubeadm, clusterConfiguration: {}, kubeletConfiguration: {} };
-  const settings = clusterSettings({ ...plan, definition: { ...definition, kubeadm } });
-  return !settingChanges({ settings }, plan).some((written) => written.name === name);
+  const settings = clusterSettings({ ...spec, definition: { ...definition, kubeadm } });
+  return !settingChanges({ settings }, spec).some((written) => written.name === name);
 }

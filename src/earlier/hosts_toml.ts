@@ -1,5 +1,5 @@
 import { parse, stringify } from "smol-toml";
-import { writtenByHakube } from "../plan/containerd_config.ts";
+import { writtenByHakube } from "../spec/containerd_config.ts";
 
 /** Turns a `hosts.toml` into that of hakube 0.3.0, which has the login in the fallback. Nodes with it have the right login too. */
 export function withLoginInFallback(text: string): string {

@@ -5,6 +5,12 @@ import {
   type ClusterDefinition,
   type NodeDefinition,
 } from "../definition/cluster_definition.ts";
+import type { AssetsState } from "../assets/assets_state.ts";
+import type { Ports } from "../ports.ts";
+import { amendRecord, type ClusterRecord } from "../assets/cluster_record.ts";
+import { isRenderedFrom } from "../assets/definition_digest.ts";
+import { isInside, sharedScripts } from "../assets/manifest.ts";
+import { readYaml } from "../formats/read_yaml.ts";
 import {
   controlPlaneTaint,
   formatTaint,
@@ -13,13 +19,7 @@ import {
   type Registration,
   registrations,
   removalOf,
-} from "../plan/taints.ts";
-import type { AssetsState } from "../assets/assets_state.ts";
-import type { Ports } from "../ports.ts";
-import { amendRecord, type ClusterRecord } from "../assets/cluster_record.ts";
-import { isRenderedFrom } from "../assets/definition_digest.ts";
-import { isInside, sharedScripts } from "../assets/manifest.ts";
-import { readYaml } from "../formats/read_yaml.ts";
+} from "../spec/taints.ts";
 import type { ReadScript } from "./scripts.ts";
 
 /** What hakube 0.1.0 has set only once in a cluster, and what the user has not changed in the definition since. */

@@ -2,8 +2,8 @@ import { isRenderedFrom } from "../assets/definition_digest.ts";
 import { isInside, type Manifest, sharedScripts } from "../assets/manifest.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { hookKinds } from "../definition/hook_references.ts";
-import { withNodeMirrors } from "../plan/plan_cluster.ts";
 import type { Files } from "../ports.ts";
+import { withNodeMirrors } from "../spec/cluster_spec.ts";
 import { scriptReader } from "./scripts.ts";
 
 /** A comment with the path, and then a hook or a file of `host` as a here document. */

@@ -4,20 +4,20 @@ import { UnansweredError } from "../cluster/required_facts.ts";
 import { AssetsError, InterruptedError } from "../errors.ts";
 import { skippedOutcome, unreachableOutcome } from "../runs/node_outcome.ts";
 import type { NodeOutcome } from "../runs/run_events.ts";
-import { type PlanDocument, type Stage, workOf } from "./change.ts";
-import { type CheckedChange, waitUntilAllowed } from "./check_work.ts";
+import { type CheckedPlan, waitUntilAllowed } from "./check_work.ts";
+import { type PlanDocument, type Stage, workOf } from "./plan.ts";
 import { onlyPlanned } from "./planned_scripts.ts";
 import { anyMaster, OperationSequence } from "./sequence.ts";
 import { procedureOf } from "./stage_runs.ts";
 import { waitForRestartedPods } from "./wait_for_pods.ts";
 
-/** How far a change has come. */
-export interface ChangeResult {
+/** How far a plan has come. */
+export interface PlanResult {
   /** One per node. A node is `ok` only if all its stages have run. */
   readonly outcomes: readonly NodeOutcome[];
   /** Number of stages that have succeeded. */
   readonly finished: number;
-  /** What has stopped the change, unless that was the outcome of a node. */
+  /** What has stopped the plan, unless that was the outcome of a node. */
   readonly error?: unknown;
 }
 
@@ -27,29 +27,29 @@ export interface StartingStage {
   readonly nodes: readonly string[];
 }
 
-export interface ChangeObserver {
+export interface PlanObserver {
   /** @param number counts from 1 */
   startStage(stage: StartingStage, number: number, of: number): void;
-  /** Gets the plans of other operations, if the change has their stages. */
+  /** Gets the documents of other operations, if the plan has their stages. */
   showDocument(document: PlanDocument): void;
 }
 
 /**
- * Runs the stages of a change in their order, and starts nothing new after a failure.
+ * Runs the stages of a plan in their order, and starts nothing new after a failure.
  * @param isFresh whether hakube has just checked what the first stage needs
  */
 export async function carryOut(
-  change: CheckedChange,
+  plan: CheckedPlan,
   cluster: LiveCluster,
-  observer: ChangeObserver,
+  observer: PlanObserver,
   isFresh: boolean,
-): Promise<ChangeResult> {
+): Promise<PlanResult> {
   const total = new OperationSequence(cluster.runs);
-  const { stages } = change;
+  const { stages } = plan;
   const nodesOf = (stage: Stage): string[] => affectedNodes(stage, cluster);
   for (const [index, stage] of stages.entries()) {
     const { nodes, scripts, run } = procedureOf(stage.runs);
-    const runs = stage.plan === undefined ? cluster.runs : cluster.runs.withPlan(stage.plan);
+    const runs = stage.spec === undefined ? cluster.runs : cluster.runs.withSpec(stage.spec);
     const sequence = new OperationSequence(onlyPlanned(runs, scripts), cluster.show);
     let error: unknown;
     try {
@@ -57,7 +57,7 @@ export async function carryOut(
       await assertSameAssets(cluster);
       observer.startStage({ title: stage.title, nodes: nodesOf(stage) }, index + 1, stages.length);
       if (index > 0 || !isFresh) await checkAgain(stage, cluster);
-      if (change.showsStagePlans && stage.document) observer.showDocument(await stage.document());
+      if (plan.showsStagePlans && stage.document) observer.showDocument(await stage.document());
       if (nodes.includes(anyMaster)) sequence.coordinator = await findCoordinator(cluster);
       await stage.before?.();
       await run(sequence);
@@ -79,7 +79,7 @@ export async function carryOut(
     }
     return { outcomes: total.outcomes, finished: index, error };
   }
-  return await verifyChange(change, cluster, total);
+  return await verifyResult(plan, cluster, total);
 }
 
 /** Earlier stages have changed the cluster, or the user has taken a while to answer. */
@@ -97,22 +97,22 @@ async function checkAgain(stage: Stage, cluster: LiveCluster): Promise<void> {
   });
 }
 
-/** Ends a change whose stages have all succeeded. */
-async function verifyChange(
-  change: CheckedChange,
+/** Ends a plan whose stages have all succeeded. */
+async function verifyResult(
+  plan: CheckedPlan,
   cluster: LiveCluster,
   total: OperationSequence,
-): Promise<ChangeResult> {
-  for (const { node, error } of change.failedLogins) {
-    if (change.concerns?.includes(node)) total.add(unreachableOutcome(node, error));
+): Promise<PlanResult> {
+  for (const { node, error } of plan.failedLogins) {
+    if (plan.concerns?.includes(node)) total.add(unreachableOutcome(node, error));
   }
-  const error: unknown = await waitForRestartedPods(change.stages, cluster).then(change.verify)
+  const error: unknown = await waitForRestartedPods(plan.stages, cluster).then(plan.verify)
     .catch((thrown: unknown) => thrown);
   if (error !== undefined) {
     const message = "not finished: the cluster is not as planned";
     total.add(...total.outcomes.map(({ node }) => skippedOutcome(node, message)));
   }
-  return { outcomes: total.outcomes, finished: change.stages.length, error };
+  return { outcomes: total.outcomes, finished: plan.stages.length, error };
 }
 
 /** Work that any master could have done counts for the first one. */

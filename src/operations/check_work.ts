@@ -9,33 +9,33 @@ import { namesOf } from "../definition/cluster_definition.ts";
 import { HakubeError } from "../errors.ts";
 import { describeFinding } from "../finding.ts";
 import type { PreflightReport } from "../preflight/preflight_report.ts";
-import { type Change, type Operation, workOf } from "./change.ts";
+import { type Operation, type Plan, workOf } from "./plan.ts";
 import { checkRoomForPods } from "./room_for_pods.ts";
 import { type FailedLogin, findFailedLogins } from "./failed_logins.ts";
 
 /** Holds the rules against the work of each stage. No plan reaches the user, and no stage starts, in any other way. */
 
-/** A change that the rules allow. */
-export interface CheckedChange extends Change {
+/** A plan that the rules allow. */
+export interface CheckedPlan extends Plan {
   /** No stage runs unless it has passed. */
   readonly preflight: PreflightReport | undefined;
   readonly failedLogins: readonly FailedLogin[];
 }
 
 /** Lets an operation make its plan. @throws with the reasons why one of its stages must not run */
-export async function planCheckedChange(
+export async function planAndCheck(
   operation: Operation,
   cluster: LiveCluster,
-): Promise<CheckedChange> {
-  const change = await operation.plan(cluster).catch((error: unknown) => explain(error, cluster));
+): Promise<CheckedPlan> {
+  const plan = await operation.plan(cluster).catch((error: unknown) => explain(error, cluster));
   await blameUnreachable(
     cluster,
-    cluster.plan.definition.masters,
-    () => assertPlanIsAllowed(change, cluster),
+    cluster.spec.definition.masters,
+    () => assertPlanIsAllowed(plan, cluster),
   );
-  const checked = await checkRoomForPods(change, cluster);
-  const preflight = await change.checkMachines?.() ?? undefined;
-  return { ...checked, preflight, failedLogins: findFailedLogins(change, cluster) };
+  const checked = await checkRoomForPods(plan, cluster);
+  const preflight = await plan.checkMachines?.() ?? undefined;
+  return { ...checked, preflight, failedLogins: findFailedLogins(plan, cluster) };
 }
 
 /** An operation gives up at the first fact that it lacks. The rules know why, for example that etcd has no quorum. */
@@ -49,20 +49,20 @@ async function explain(error: unknown, cluster: LiveCluster): Promise<never> {
       id !== "unreadable"
     );
     error.hints = [...causes.map(describeFinding), ...error.hints];
-    await blameUnreachable(cluster, cluster.plan.definition.masters, () => Promise.reject(error));
+    await blameUnreachable(cluster, cluster.spec.definition.masters, () => Promise.reject(error));
   }
   throw error;
 }
 
 /** Checks each stage as far as today's state says something about the cluster that the stage will find. */
 async function assertPlanIsAllowed(
-  { stages, ifIdle = [], observed }: Change,
+  { stages, ifIdle = [], observed }: Plan,
   cluster: LiveCluster,
 ): Promise<void> {
   const planned = stages.length > 0
     ? stages.map((stage) => ({ all: workOf(stage), repairs: stage.repairs }))
     : [{ all: ifIdle, repairs: [] }];
-  const masters = new Set(namesOf(cluster.plan.definition.masters));
+  const masters = new Set(namesOf(cluster.spec.definition.masters));
   let repaired = new Set<string>();
   let seen = observed;
   for (const { all, repairs = [] } of planned) {
@@ -90,7 +90,7 @@ const settleSeconds = 60;
 export async function waitUntilAllowed(
   all: readonly Work[],
   cluster: LiveCluster,
-  { observed, seconds = settleSeconds }: Pick<Change, "observed"> & { readonly seconds?: number } =
+  { observed, seconds = settleSeconds }: Pick<Plan, "observed"> & { readonly seconds?: number } =
     {},
 ): Promise<Observation> {
   const { ports: { clock }, stop } = cluster;
@@ -120,8 +120,8 @@ async function observeFor(
   return { ...known, ...added, failures: new Map([...known.failures, ...added.failures]) };
 }
 
-function obstaclesOf(work: Work, seen: Observation, { plan, ports }: LiveCluster): RuleFinding[] {
-  return findBlocking(seen, { plan, now: ports.clock.now() }, work);
+function obstaclesOf(work: Work, seen: Observation, { spec, ports }: LiveCluster): RuleFinding[] {
+  return findBlocking(seen, { spec, now: ports.clock.now() }, work);
 }
 
 /** @throws if anything speaks against the work */
@@ -129,8 +129,8 @@ function refuse(
   work: Work,
   obstacles: readonly RuleFinding[],
   seen: Observation,
-  { plan }: LiveCluster,
+  { spec }: LiveCluster,
 ): void {
-  const refusal = refusalOf(work, obstacles, seen, plan.definition.clusterName);
+  const refusal = refusalOf(work, obstacles, seen, spec.definition.clusterName);
   if (refusal !== undefined) throw refusal;
 }

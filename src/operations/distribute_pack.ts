@@ -12,10 +12,10 @@ import {
 } from "../pack/upload/pack_session.ts";
 import { planTransfers, type StoredPack } from "../pack/upload/stored_pack.ts";
 import { resumeHint, uploadPack } from "../pack/upload/upload_pack.ts";
-import { mirrorAssets } from "../plan/site/pack_mirror.ts";
-import { mirrorPort } from "../plan/site/pack_server.ts";
 import { ConnectedNode } from "../runs/connect_nodes.ts";
 import { mirrorLoginText } from "../runs/mirror_login.ts";
+import { mirrorAssets } from "../spec/site/pack_mirror.ts";
+import { mirrorPort } from "../spec/site/pack_server.ts";
 
 /** A master that lacks the pack, or entries of it. */
 export interface Receiver {
@@ -105,14 +105,14 @@ async function startOffer(
   cluster: LiveCluster,
   master: ConnectedNode,
 ): Promise<PackOffer | undefined> {
-  const { assets, ports, plan } = cluster;
+  const { assets, ports, spec } = cluster;
   const password = await assets.readLine(mirrorAssets.password);
   const access = {
     address: `${urlHost(master.node.privateIP)}:${mirrorPort}`,
     secretName: Buffer.from(ports.random.bytes(16)).toString("hex"),
     certificate: await issueMirrorCertificate(assets, master.node, ports),
     ca: await assets.readLine(mirrorAssets.ca),
-    login: mirrorLoginText({ format: "curl" }, password, plan.definition.mirrors, new Map()),
+    login: mirrorLoginText({ format: "curl" }, password, spec.definition.mirrors, new Map()),
   };
   return await resuming(
     master,

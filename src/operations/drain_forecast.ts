@@ -3,7 +3,7 @@ import { type DrainRisk, drainRiskSchema, findDrainRisks } from "../cluster/drai
 import { queryWorkloads } from "../cluster/drains/query_workloads.ts";
 import type { LiveCluster } from "../cluster/live_cluster.ts";
 import { linesIf } from "../text.ts";
-import type { Change } from "./change.ts";
+import type { Plan } from "./plan.ts";
 import { procedureOf } from "./stage_runs.ts";
 
 /** The field that {@link withDrainForecast} adds to a plan. */
@@ -20,24 +20,24 @@ export const drainForecastFields = {
  */
 export async function withDrainForecast(
   cluster: LiveCluster,
-  change: Change,
+  plan: Plan,
   force = false,
-): Promise<Change> {
-  const batches = change.stages.flatMap(({ runs }) => procedureOf(runs).drains ?? []);
-  if (batches.length === 0) return change;
-  const { document, notes = [] } = change;
+): Promise<Plan> {
+  const batches = plan.stages.flatMap(({ runs }) => procedureOf(runs).drains ?? []);
+  if (batches.length === 0) return plan;
+  const { document, notes = [] } = plan;
   const workloads = await queryWorkloads(cluster);
   if (workloads === undefined) {
     const unknown =
       "hakube cannot say what the drain would break, because no API server has listed all pods.";
-    return { ...change, notes: [...notes, unknown] };
+    return { ...plan, notes: [...notes, unknown] };
   }
   const risks = findDrainRisks(workloads, batches);
   const forecast = {
     drainRisks: force ? risks.map((risk) => ({ ...risk, blocks: false })) : risks,
   };
   return {
-    ...change,
+    ...plan,
     document: { ...document, ...forecast },
     notes: [...notes, ...describeRisks(risks, force)],
   };

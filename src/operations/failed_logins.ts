@@ -1,6 +1,6 @@
 import type { LiveCluster } from "../cluster/live_cluster.ts";
 import type { ConnectionError } from "../errors.ts";
-import type { Change } from "./change.ts";
+import type { Plan } from "./plan.ts";
 import { type Procedure, procedureOf } from "./stage_runs.ts";
 
 /** A node that is unreachable, refuses the login or has another host key. The plan names each one. */
@@ -15,7 +15,7 @@ export interface FailedLogin {
 
 /** Says what a change means for each node to which hakube could not log in. */
 export function findFailedLogins(
-  { stages, concerns = [] }: Pick<Change, "stages" | "concerns">,
+  { stages, concerns = [] }: Pick<Plan, "stages" | "concerns">,
   { runs: { failures } }: Pick<LiveCluster, "runs">,
 ): FailedLogin[] {
   if (failures.size === 0) return [];

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { OperationName } from "../plan/operations.ts";
 import type { ScriptInputs, ScriptRuns } from "../runs/script_runs.ts";
+import type { OperationName } from "../spec/scripts.ts";
 
 /** A file in `lib/operations` that a stage can run. */
 export interface PlannedScript {

@@ -17,8 +17,8 @@ import {
 } from "../definition/cluster_definition.ts";
 import { linesIf, listNames } from "../text.ts";
 import { type DocumentFields, jsonDocument } from "../json_document.ts";
-import { ask, type Change, type Operation } from "./change.ts";
 import { drainForecastFields, withDrainForecast } from "./drain_forecast.ts";
+import { ask, type Operation, type Plan } from "./plan.ts";
 import { scriptsField } from "./planned_scripts.ts";
 import { candidates, chosenNodes, type NodeChoice } from "./rollout/choose_nodes.ts";
 import { controlsOf } from "./rollout/controls.ts";
@@ -59,22 +59,22 @@ export interface RebootRequest extends Pace, NodeChoice {
 export function reboot(request: RebootRequest): Operation {
   return {
     prepare(cluster) {
-      const nodes = candidates(cluster.plan, request);
+      const nodes = candidates(cluster.spec, request);
       assertClusterInstalled(cluster);
       return nodes;
     },
     async plan(cluster) {
-      const nodes = candidates(cluster.plan, request);
-      const plan = await blameUnreachable(cluster, nodes, () => planIdle(cluster, request));
+      const nodes = candidates(cluster.spec, request);
+      const fields = await blameUnreachable(cluster, nodes, () => planIdle(cluster, request));
       const coordinator = await findCoordinator(cluster);
-      const change = rebootChange(
-        cluster.plan.definition,
-        plan,
+      const plan = rebootPlan(
+        cluster.spec.definition,
+        fields,
         coordinator,
         request,
         controlsOf(cluster, request),
       );
-      return await withDrainForecast(cluster, change);
+      return await withDrainForecast(cluster, plan);
     },
   };
 }
@@ -85,7 +85,7 @@ async function planIdle(
 ): Promise<RebootPlan> {
   const planNow = async (): Promise<RebootPlan> => {
     const seen = await observe(cluster, { kubernetesNodes });
-    const nodes = chosenNodes(cluster.plan, request, seen.kubernetesNodes);
+    const nodes = chosenNodes(cluster.spec, request, seen.kubernetesNodes);
     const installed = installedNodes(cluster, seen).filter((node) => nodes.includes(node));
     const listed = new Map(required(seen.kubernetesNodes).map((node) => [node.name, node]));
     const current = request.ifNeeded && request.command === undefined
@@ -98,13 +98,13 @@ async function planIdle(
     }));
     return planReboot(boots, request, cluster.ports.clock.now());
   };
-  const plan = await planNow();
+  const fields = await planNow();
   // The runs may be the reboots of an interrupted command, to which this one attaches. Wait for all others, and until
   // all nodes are marked.
   const mustWait = greetingsOf(cluster.runs).values().some(({ run }) =>
-    run !== null && (!plan.resumes || !run.runId.includes("-reboot-node-"))
+    run !== null && (!fields.resumes || !run.runId.includes("-reboot-node-"))
   );
-  if (!mustWait) return plan;
+  if (!mustWait) return fields;
   await refreshGreetings(cluster);
   return await planNow();
 }
@@ -209,18 +209,18 @@ export function planReboot(
 }
 
 /** @param coordinator name of the master that marks the nodes */
-export function rebootChange(
+export function rebootPlan(
   definition: ClusterDefinition,
-  plan: RebootPlan,
+  fields: RebootPlan,
   coordinator: string,
   request: RebootRequest,
   controls: Controls,
-): Change {
+): Plan {
   const { clusterName } = definition;
-  const { resumes, skipped } = plan;
+  const { resumes, skipped } = fields;
   const { command } = request;
-  const masters = plan.masters.map(({ node }) => node);
-  const workers = plan.workers.map((batch) => batch.map(({ node }) => node));
+  const masters = fields.masters.map(({ node }) => node);
+  const workers = fields.workers.map((batch) => batch.map(({ node }) => node));
   const document = {
     kind: "RebootPlan",
     clusterName,
@@ -242,9 +242,9 @@ export function rebootChange(
     stages: [{
       title: "reboot",
       details: [...masters, ...workers.map((batch) => batch.join(", "))],
-      runs: nodeByNode(rebootRollout(plan, coordinator, request), controls),
+      runs: nodeByNode(rebootRollout(fields, coordinator, request), controls),
     }],
-    notes: rebootNotes(definition, plan, request),
+    notes: rebootNotes(definition, fields, request),
     confirmation,
   };
 }

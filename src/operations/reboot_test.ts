@@ -7,8 +7,8 @@ import type { ScriptInputs } from "../runs/script_runs.ts";
 import {
   type NodeBoot,
   planReboot,
-  rebootChange,
   type RebootPlan,
+  rebootPlan,
   type RebootRequest,
 } from "./reboot.ts";
 import { OperationSequence } from "./sequence.ts";
@@ -47,14 +47,14 @@ async function play(plan: RebootPlan, failing?: string): Promise<string[]> {
   };
   const sequence = new OperationSequence({ run });
   for (
-    const stage of rebootChange(resolvedDefinition(), plan, "m0", updates, plainControls).stages
+    const stage of rebootPlan(resolvedDefinition(), plan, "m0", updates, plainControls).stages
   ) {
     await procedureOf(stage.runs).run(sequence);
   }
   return log;
 }
 
-Deno.test("rebootChange() reboots one master at a time, then several workers", async () => {
+Deno.test("rebootPlan() reboots one master at a time, then several workers", async () => {
   assert.deepEqual(await play(planAt(nodes(), { ...request, maxUnavailable: 2 })), [
     "m0 plan_reboot m0 m1 m2 w0 w1",
     "m0 reboot_node b00-m0",
@@ -67,7 +67,7 @@ Deno.test("rebootChange() reboots one master at a time, then several workers", a
   ]);
 });
 
-Deno.test("rebootChange() starts nothing after a failure", async () => {
+Deno.test("rebootPlan() starts nothing after a failure", async () => {
   const log = await play(planAt(nodes(), request), "m1 reboot_node");
   assert.equal(log.at(-1), "m1 reboot_node b00-m1");
 });

@@ -5,22 +5,22 @@ import { kubernetesNodes } from "../cluster/facts/facts.ts";
 import { required } from "../cluster/required_facts.ts";
 import { allNodes, type ClusterDefinition, namesOf } from "../definition/cluster_definition.ts";
 import { PreconditionError } from "../errors.ts";
-import { firstTaints, formatTaint, isRemoval, taintIdentity } from "../plan/taints.ts";
-import type { Change, NodeEffect } from "./change.ts";
+import { firstTaints, formatTaint, isRemoval, taintIdentity } from "../spec/taints.ts";
+import type { NodeEffect, Plan } from "./plan.ts";
 
 type Node = Pick<KubernetesNode, "name" | "ready" | "isCordoned" | "taints">;
 
 /**
  * Running pods survive a taint, so such a change would look like a success until the next rollout.
- * @returns the change, with a note if it may take the last node that accepts pods
+ * @returns the plan, with a note if it may take the last node that accepts pods
  * @throws PreconditionError if a node accepts pods now, and none would afterwards
  */
-export async function checkRoomForPods(change: Change, cluster: LiveCluster): Promise<Change> {
-  const effects = change.stages.flatMap(({ effects = [] }) => effects);
-  if (effects.every(({ kind }) => kind === "join")) return change;
+export async function checkRoomForPods(plan: Plan, cluster: LiveCluster): Promise<Plan> {
+  const effects = plan.stages.flatMap(({ effects = [] }) => effects);
+  if (effects.every(({ kind }) => kind === "join")) return plan;
   const { kubernetesNodes: listed } = await observe(cluster, { kubernetesNodes });
-  const notes = judgeEffects(cluster.plan.definition, required(listed), effects);
-  return { ...change, notes: [...change.notes ?? [], ...notes] };
+  const notes = judgeEffects(cluster.spec.definition, required(listed), effects);
+  return { ...plan, notes: [...plan.notes ?? [], ...notes] };
 }
 
 /** Decides for {@link checkRoomForPods}. @returns the notes @throws PreconditionError */

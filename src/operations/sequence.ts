@@ -1,7 +1,7 @@
-import type { OperationName } from "../plan/operations.ts";
 import { mergedOutcome, skippedOutcome } from "../runs/node_outcome.ts";
 import type { NodeOutcome, OnMessage, OnProgress } from "../runs/run_events.ts";
 import type { ScriptInputs, ScriptRuns } from "../runs/script_runs.ts";
+import type { OperationName } from "../spec/scripts.ts";
 
 /** Stands for a master that works when its stage starts. The plan cannot name one if earlier stages change masters. */
 export const anyMaster = "*";

@@ -14,8 +14,8 @@ import { planTransfers, sizeOf, type StoredPack, storedPack } from "../pack/uplo
 import { assertRoom, mebibytes } from "../pack/upload/upload_pack.ts";
 import type { PackSupport } from "../preflight/check_pack.ts";
 import type { ConnectedNode } from "../runs/connect_nodes.ts";
-import type { Stage } from "./change.ts";
 import { distributePack } from "./distribute_pack.ts";
+import type { Stage } from "./plan.ts";
 
 /** What has to happen before nodes can download from the masters. Without `pack` in the definition, it is empty. */
 export interface PackService {
@@ -45,8 +45,8 @@ export async function planPackService(
   cluster: LiveCluster,
   { verifies = false, startsMirrors = false }: PackServiceOptions = {},
 ): Promise<PackService> {
-  const { plan, packFile = "", ports, runs } = cluster;
-  const sha256 = plan.definition.pack?.sha256;
+  const { spec, packFile = "", ports, runs } = cluster;
+  const sha256 = spec.definition.pack?.sha256;
   if (sha256 === undefined) return { stages: [] };
   const program = await runs.scripts.program("pack");
   await using sessions = new AsyncDisposableStack();
@@ -65,10 +65,10 @@ export async function planPackService(
   );
   if (lacking.length === 0 && mirrors[0] !== undefined) {
     const uploaded = await uploadedPack(mirrors[0].session, sha256);
-    return { stages: starts, pack: await checkContents(plan, uploaded, ports.clock.now()) };
+    return { stages: starts, pack: await checkContents(spec, uploaded, ports.clock.now()) };
   }
   const file = await checkPackFile(packFile, sha256, cluster);
-  const pack = await checkContents(plan, localPack(file, ports.files), ports.clock.now());
+  const pack = await checkContents(spec, localPack(file, ports.files), ports.clock.now());
   const stored = { ...storedPack(file, ports.files), sha256 };
   return { stages: [uploadStage(cluster, stored, lacking), ...starts], pack };
 }
@@ -84,7 +84,7 @@ function uploadStage(
     return `${nodeName}: ${mebibytes(sizeOf(transfers))}`;
   });
   return {
-    title: `upload ${cluster.plan.definition.pack?.file} to the masters`,
+    title: `upload ${cluster.spec.definition.pack?.file} to the masters`,
     details,
     runs: [],
     before: () => distributePack(cluster, pack, mirrors),

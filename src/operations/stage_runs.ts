@@ -1,6 +1,6 @@
-import type { OperationName } from "../plan/operations.ts";
 import type { NodeOutcome, OnMessage } from "../runs/run_events.ts";
 import type { ScriptRuns } from "../runs/script_runs.ts";
+import type { OperationName } from "../spec/scripts.ts";
 import { type PlannedScript, type ScriptValues, toInputs } from "./planned_scripts.ts";
 import type { OperationSequence } from "./sequence.ts";
 

@@ -10,11 +10,11 @@ import {
   namesOf,
   type NodeDefinition,
 } from "../definition/cluster_definition.ts";
+import { clusterSpec } from "../spec/cluster_spec.ts";
+import { peerUrl } from "../spec/etcd_environment.ts";
 import { quote } from "../text.ts";
 import { AssetsError, ConnectionError, PreconditionError } from "../errors.ts";
-import { peerUrl } from "../plan/etcd_environment.ts";
-import { planCluster } from "../plan/plan_cluster.ts";
-import type { Stage } from "./change.ts";
+import type { Stage } from "./plan.ts";
 import { oneByOne } from "./stage_runs.ts";
 
 /** What has to happen before keepalived on the masters gets a new list of peers. */
@@ -42,13 +42,13 @@ export async function planAddressRelease(
   cluster: LiveCluster,
   leaving: Leaving = { names: [], cleans: true },
 ): Promise<AddressRelease> {
-  const { plan, assets: { clusterRecord }, runs } = cluster;
-  const { definition } = plan;
+  const { spec, assets: { clusterRecord }, runs } = cluster;
+  const { definition } = spec;
   if (definition.loadBalancer.type !== "keepalived" || clusterRecord === undefined) {
     return noRelease;
   }
   // The masters do not share this address yet. After a move away from it that did not finish, they still do.
-  if (oldAddresses({ settings: clusterRecord.settings }, plan).length > 0) return noRelease;
+  if (oldAddresses({ settings: clusterRecord.settings }, spec).length > 0) return noRelease;
   const reached: NodeDefinition[] = [];
   const notes: string[] = [];
   const seen = await observe(cluster, { etcd });
@@ -114,13 +114,13 @@ async function logIn(
   return failure;
 }
 
-function releaseStage({ plan, runs }: LiveCluster, nodes: readonly NodeDefinition[]): Stage {
-  const { definition } = plan;
+function releaseStage({ spec, runs }: LiveCluster, nodes: readonly NodeDefinition[]): Stage {
+  const { definition } = spec;
   const names = namesOf(nodes);
   return {
     title: "stop keepalived on masters that are not in the definition",
     details: nodes.map(({ nodeName, privateIP }) => `${nodeName} (${privateIP})`),
-    plan: planCluster({ ...definition, masters: [...definition.masters, ...nodes] }),
+    spec: clusterSpec({ ...definition, masters: [...definition.masters, ...nodes] }),
     runs: oneByOne({ operation: "release_address", nodes: names, isLast: true }),
     // The user may switch these machines off while the other stages run.
     async after() {

@@ -2,8 +2,8 @@ import type { LiveCluster } from "../cluster/live_cluster.ts";
 import type { FactReaders } from "../cluster/observation.ts";
 import { observe } from "../cluster/observe.ts";
 import { rules } from "../cluster/rules/rules.ts";
-import type { WorkKind } from "../plan/operations.ts";
-import { type Stage, workOf } from "./change.ts";
+import type { WorkKind } from "../spec/scripts.ts";
+import { type Stage, workOf } from "./plan.ts";
 
 /** The rules that find a pod of the control plane or of kube-proxy that is not known to be ready. */
 export const systemPodRules: readonly string[] = [
@@ -61,15 +61,15 @@ export async function findProblems(
   awaitedRules: readonly string[],
   counts: (nodeName: string) => boolean,
 ): Promise<string[]> {
-  const { plan, ports } = cluster;
+  const { spec, ports } = cluster;
   const awaited = rules.filter(({ id }) => awaitedRules.includes(id));
   const readers: FactReaders = Object.assign({}, ...awaited.map(({ reads }) => reads));
   const seen = await observe(cluster, readers);
   // The rules about pods find nothing without an answer, and that must not count as ready.
-  if (plan.definition.masters.every(({ nodeName }) => seen.failures.has(nodeName))) {
+  if (spec.definition.masters.every(({ nodeName }) => seen.failures.has(nodeName))) {
     return ["no master answers, so the state of the pods is unknown"];
   }
-  return awaited.flatMap((one) => one.find(seen, { plan, now: ports.clock.now() }))
+  return awaited.flatMap((one) => one.find(seen, { spec, now: ports.clock.now() }))
     .filter(({ node, isNote }) => !isNote && (node === undefined || counts(node)))
     .map(({ node, message }) => node === undefined ? message : `${node}: ${message}`);
 }

@@ -1,11 +1,11 @@
 import type { Architecture } from "../catalog/etcd.ts";
 import { allNodes, type ClusterDefinition } from "../definition/cluster_definition.ts";
 import { PreconditionError } from "../errors.ts";
-import type { ClusterPlan } from "../plan/plan.ts";
-import { type Download, plannedSources } from "../plan/sources/planned_sources.ts";
-import { systemRepositories } from "../plan/sources/system_repositories.ts";
-import type { System } from "../plan/sources/systems.ts";
 import { DownloadError } from "../download/download_error.ts";
+import { type Download, neededSources } from "../spec/sources/needed_sources.ts";
+import { systemRepositories } from "../spec/sources/system_repositories.ts";
+import type { System } from "../spec/sources/systems.ts";
+import type { ClusterSpec } from "../spec/spec.ts";
 import { imageEntries, type PackedImage } from "./image_entries.ts";
 import type { PackContext } from "./pack_context.ts";
 import { repositoryEntries } from "./packages/cluster_packages.ts";
@@ -32,13 +32,13 @@ export interface PackContents {
 
 /** Reads lists and manifests, so that anything that is missing is found before the large downloads start. */
 export async function findContents(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   scope: PackScope,
   context: PackContext,
 ): Promise<PackContents> {
-  const { definition } = plan;
+  const { definition } = spec;
   const { architectures, systems, distributionMirrors: urls } = scope;
-  const sources = plannedSources(plan);
+  const sources = neededSources(spec);
   for (const what of sources.unknown) context.warn(`the pack does not include ${what}`);
   for (const { packageManager } of allNodes(definition)) {
     if (systems.some((system) => system.packageManager === packageManager)) continue;
@@ -50,7 +50,7 @@ export async function findContents(
     context.say("reading the lists of packages");
     entries.push(...await packageEntries(definition, scope, context));
     context.say(`reading the manifests of ${sources.images.length} images`);
-    const images = await imageEntries(plan, sources.images, architectures, context);
+    const images = await imageEntries(spec, sources.images, architectures, context);
     for (const system of systems) {
       if (system.packageManager !== "apt" || urls.length === 0) continue;
       const packed = await distributionEntries(

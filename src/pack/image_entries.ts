@@ -1,13 +1,13 @@
 import type { Architecture } from "../catalog/etcd.ts";
 import { mapLimit } from "../concurrency.ts";
 import { dockerHub, isRegistryServer } from "../definition/image_name.ts";
+import { kubernetesImages } from "../spec/sources/kubernetes_images.ts";
+import { type ContainerImage, imageLocation } from "../spec/sources/needed_sources.ts";
+import type { ClusterSpec } from "../spec/spec.ts";
 import { linesIf } from "../text.ts";
 import { DownloadError, ifPresent } from "../download/download_error.ts";
 import { digestOf, type Manifest, ociIndex, Repository } from "../download/repository.ts";
 import { PreconditionError } from "../errors.ts";
-import type { ClusterPlan } from "../plan/plan.ts";
-import { kubernetesImages } from "../plan/sources/kubernetes_images.ts";
-import { type ContainerImage, imageLocation } from "../plan/sources/planned_sources.ts";
 import { type PackContext, parallelRequests } from "./pack_context.ts";
 import { below, listedEntry, type PackEntry, textEntry } from "./entries.ts";
 
@@ -36,14 +36,14 @@ export function registryPath(registry: string): string {
  * @throws PreconditionError if an image lacks an architecture
  */
 export async function imageEntries(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   images: readonly ContainerImage[],
   architectures: readonly Architecture[],
   context: PackContext,
 ): Promise<PackedImage[]> {
-  const { pause } = kubernetesImages(plan, "worker");
+  const { pause } = kubernetesImages(spec, "worker");
   const found = await mapLimit(images, parallelRequests, async (source) => {
-    const mirror = plan.definition.mirrors.images[source.registry];
+    const mirror = spec.definition.mirrors.images[source.registry];
     const place = { image: source.image, url: imageLocation(source).url, mirror };
     const repository = new Repository(place, context.servers, context.downloads);
     const origin = { ...source, repository };

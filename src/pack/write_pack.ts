@@ -5,13 +5,13 @@
 import { createHash } from "node:crypto";
 import { dirname } from "node:path";
 import { sha256 } from "../assets/digest.ts";
-import type { LoginFile } from "../plan/site/mirror_access.ts";
 import { transferProgress } from "../snapshots/transfer_progress.ts";
 import { mapLimit } from "../concurrency.ts";
 import type { WorkContext } from "../cluster/live_cluster.ts";
 import { HakubeError, InterruptedError, PreconditionError } from "../errors.ts";
-import type { ClusterPlan } from "../plan/plan.ts";
 import type { Ports } from "../ports.ts";
+import type { LoginFile } from "../spec/site/mirror_access.ts";
+import type { ClusterSpec } from "../spec/spec.ts";
 import { hakubeVersion } from "../version.ts";
 import { DownloadDirectory } from "./download_directory.ts";
 import { Servers } from "../download/servers.ts";
@@ -47,14 +47,14 @@ type Entry = TarEntry & Pick<PackEntry, "mediaType">;
  * @throws DownloadError, PreconditionError, InterruptedError
  */
 export async function writePack(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   options: PackOptions,
   deps: PackDeps,
 ): Promise<WrittenPack | undefined> {
   const { ports: { files, clock }, say, warn, stop } = deps;
   const servers = new Servers({
     ...deps,
-    ...plan,
+    ...spec,
     credentials: options.credentials,
     onRefusedLogin: deps.say,
   });
@@ -62,10 +62,10 @@ export async function writePack(
   await using downloads = await DownloadDirectory.open(directory, { files, servers, stop });
   try {
     const context = { files, clock, servers, downloads, say, warn };
-    const contents = await findContents(plan, options, context);
-    const wanted = [...await siteFiles(plan.definition, contents, files), ...contents.entries];
+    const contents = await findContents(spec, options, context);
+    const wanted = [...await siteFiles(spec.definition, contents, files), ...contents.entries];
     const entries = await downloadEntries(distinct(wanted), downloads, deps);
-    const index = packIndex(plan, options, contents, entries, clock.now());
+    const index = packIndex(spec, options, contents, entries, clock.now());
     const written = await writeTar(
       [...indexFiles(index).map(loadedEntry), ...entries],
       options,
@@ -132,7 +132,7 @@ function loadedEntry({ path, content, mediaType }: LoadedEntry): Entry {
 }
 
 function packIndex(
-  { definition: { kubernetesVersion, etcdVersion, containerdVersion } }: ClusterPlan,
+  { definition: { kubernetesVersion, etcdVersion, containerdVersion } }: ClusterSpec,
   { architectures, systems }: PackScope,
   { images, suites }: PackContents,
   entries: readonly Entry[],

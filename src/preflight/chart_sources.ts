@@ -1,8 +1,8 @@
 import { probeChart } from "../download/charts.ts";
 import { DownloadError } from "../download/download_error.ts";
 import { Servers } from "../download/servers.ts";
-import { addonFiles } from "../plan/sources/addon_sources.ts";
 import type { Http } from "../ports.ts";
+import { addonFiles } from "../spec/sources/addon_sources.ts";
 import type { ImageOptions } from "./measure_images.ts";
 import type { CheckContext } from "./measurements.ts";
 import { hasLoginFor } from "./node_downloads.ts";

@@ -1,5 +1,5 @@
-import { findNetworkProvider } from "../plan/network/network_providers.ts";
-import { listOf } from "../plan/steps/node_steps.ts";
+import { findNetworkProvider } from "../spec/network/network_providers.ts";
+import { listOf } from "../spec/steps/node_steps.ts";
 import { type CheckContext, isPartOfCluster, type NodeMeasurement } from "./measurements.ts";
 import { type NodeFindings, preflightChecks, withCommand } from "./preflight_checks.ts";
 import type { MachineProfile } from "./preflight_protocol.ts";

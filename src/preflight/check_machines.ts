@@ -1,10 +1,10 @@
 import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
 import { contains } from "../definition/address.ts";
 import { compareVersions, minorVersion } from "../definition/version.ts";
-import { findNetworkProvider } from "../plan/network/network_providers.ts";
-import { keepsSwap } from "../plan/node_settings.ts";
-import { etcdDownload } from "../plan/package_sources.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
+import { findNetworkProvider } from "../spec/network/network_providers.ts";
+import { keepsSwap } from "../spec/node_settings.ts";
+import { etcdDownload } from "../spec/package_sources.ts";
 import { type CheckContext, findingsOn, type NodeMeasurement } from "./measurements.ts";
 import {
   type CheckId,

@@ -1,5 +1,6 @@
 import { addressAfter, contains, isAddress, isIpv4 } from "../definition/address.ts";
 import { formatEndpoint } from "../definition/endpoint.ts";
+import { vxlanOverhead } from "../spec/network/network_provider.ts";
 import { formatCount, listNames } from "../text.ts";
 import {
   apiPort,
@@ -10,7 +11,6 @@ import {
 } from "./measurements.ts";
 import { type NodeDefinition, usesIpv6 } from "../definition/cluster_definition.ts";
 import { minimumPodMtu } from "../definition/definition_schema.ts";
-import { vxlanOverhead } from "../plan/network/network_provider.ts";
 import { downloadProblem } from "./node_downloads.ts";
 import type { CheckId, NodeFindings } from "./preflight_checks.ts";
 import type { FetchResult } from "./preflight_protocol.ts";

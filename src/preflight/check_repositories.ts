@@ -1,6 +1,6 @@
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { compareVersions, minorVersion } from "../definition/version.ts";
-import { findRelease } from "../plan/release_catalog.ts";
+import { findRelease } from "../spec/release_catalog.ts";
 import type { KeyFinding } from "./check_pack.ts";
 import { acceptHint, describeEnd, warningTime } from "./key_end.ts";
 import type { KeyState, RepositoryMeasurement } from "./measure_repositories.ts";

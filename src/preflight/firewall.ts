@@ -5,7 +5,7 @@ import {
   type NodeDefinition,
 } from "../definition/cluster_definition.ts";
 import { PreconditionError } from "../errors.ts";
-import { type FirewallRule, firewallRules } from "../plan/firewall_rules.ts";
+import { type FirewallRule, firewallRules } from "../spec/firewall_rules.ts";
 import type { PreflightSession } from "./preflight_protocol.ts";
 
 /** The active firewall of a node, and what it lacks. */

@@ -1,6 +1,6 @@
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import type { HostSettings } from "../definition/host_settings.ts";
-import { proxyEnvironment } from "../plan/site/proxy.ts";
+import { proxyEnvironment } from "../spec/site/proxy.ts";
 import { type MeasuredMount, measureMounts } from "./host_disks.ts";
 import type { NodeFindings } from "./preflight_checks.ts";
 import type { PreflightSession } from "./preflight_protocol.ts";

@@ -8,15 +8,15 @@ import { DownloadError, type DownloadFailure } from "../download/download_error.
 import { Repository } from "../download/repository.ts";
 import { type ServerOptions, Servers } from "../download/servers.ts";
 import { PreconditionError } from "../errors.ts";
-import { registryApi } from "../plan/containerd_config.ts";
-import { earlierNetworkFiles } from "../plan/network/network_downloads.ts";
-import { findRelease } from "../plan/release_catalog.ts";
-import { hasAnonymousTokens } from "../plan/site/mirror_access.ts";
-import { addonImages } from "../plan/sources/addon_sources.ts";
-import { kubernetesImages } from "../plan/sources/kubernetes_images.ts";
-import { knownNetworkImages, networkImages } from "../plan/sources/network_sources.ts";
-import { imageLocation, imageNames, resolveImage } from "../plan/sources/planned_sources.ts";
 import type { Clock, Http } from "../ports.ts";
+import { registryApi } from "../spec/containerd_config.ts";
+import { earlierNetworkFiles } from "../spec/network/network_downloads.ts";
+import { findRelease } from "../spec/release_catalog.ts";
+import { hasAnonymousTokens } from "../spec/site/mirror_access.ts";
+import { addonImages } from "../spec/sources/addon_sources.ts";
+import { kubernetesImages } from "../spec/sources/kubernetes_images.ts";
+import { imageLocation, imageNames, resolveImage } from "../spec/sources/needed_sources.ts";
+import { knownNetworkImages, networkImages } from "../spec/sources/network_sources.ts";
 import type { DownloadSettings } from "./node_downloads.ts";
 import type { MachineProfile } from "./preflight_protocol.ts";
 

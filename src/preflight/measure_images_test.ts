@@ -3,10 +3,10 @@ import { imageFindings, withImages } from "../../tests/support/in_process/image_
 import { Packing } from "../../tests/support/fakes/packing.ts";
 import { Hub, hubLogin } from "../../tests/support/servers/hub.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
-import { flannel } from "../plan/network/flannel.ts";
-import { findRelease } from "../plan/release_catalog.ts";
-import { imageNames } from "../plan/sources/planned_sources.ts";
 import { HttpFailure } from "../ports.ts";
+import { flannel } from "../spec/network/flannel.ts";
+import { findRelease } from "../spec/release_catalog.ts";
+import { imageNames } from "../spec/sources/needed_sources.ts";
 
 const traefik = "docker.io/traefik:v3";
 const registryServer = { url: "https://registry-1.docker.io", credentialsFile: "./login" };

@@ -1,6 +1,6 @@
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
-import { listOf } from "../plan/steps/node_steps.ts";
 import type { Clock } from "../ports.ts";
+import { listOf } from "../spec/steps/node_steps.ts";
 import { isAvailable } from "./check_network.ts";
 import { packedSystem, type PackSupport } from "./check_pack.ts";
 import { completeFirewall } from "./firewall.ts";

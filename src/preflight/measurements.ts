@@ -4,10 +4,10 @@ import type {
   NodeDefinition,
 } from "../definition/cluster_definition.ts";
 import { ConnectionError } from "../errors.ts";
-import type { NetworkPort } from "../plan/network/network_provider.ts";
-import { findNetworkProvider } from "../plan/network/network_providers.ts";
-import { mirrorPort } from "../plan/site/pack_server.ts";
-import { downloads } from "../plan/sources/planned_sources.ts";
+import type { NetworkPort } from "../spec/network/network_provider.ts";
+import { findNetworkProvider } from "../spec/network/network_providers.ts";
+import { mirrorPort } from "../spec/site/pack_server.ts";
+import { downloads } from "../spec/sources/needed_sources.ts";
 import type { PackSupport } from "./check_pack.ts";
 import type { FirewallState } from "./firewall.ts";
 import type { HostNeeds } from "./host_needs.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { machineProfile } from "../../tests/support/samples/machine_profile.ts";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
-import { flannel } from "../plan/network/flannel.ts";
+import { flannel } from "../spec/network/flannel.ts";
 import { listSources } from "./measurements.ts";
 
 const { masters: [master], workers: [worker] } = resolvedDefinition();

@@ -1,8 +1,8 @@
 import { Buffer } from "node:buffer";
 import type { ClusterDefinition, Mirror } from "../definition/cluster_definition.ts";
-import { curlLogin, type LoginFile, loginOf } from "../plan/site/mirror_access.ts";
-import { noProxy } from "../plan/site/proxy.ts";
 import type { HttpOptions } from "../ports.ts";
+import { curlLogin, type LoginFile, loginOf } from "../spec/site/mirror_access.ts";
+import { noProxy } from "../spec/site/proxy.ts";
 import type { FetchResult } from "./preflight_protocol.ts";
 
 /**

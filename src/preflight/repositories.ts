@@ -3,8 +3,8 @@ import type {
   Mirror,
   NodeDefinition,
 } from "../definition/cluster_definition.ts";
-import { newerKeyUrls, packageSources } from "../plan/package_sources.ts";
-import { containerdPackages, kubernetesPackages } from "../plan/sources/packages.ts";
+import { newerKeyUrls, packageSources } from "../spec/package_sources.ts";
+import { containerdPackages, kubernetesPackages } from "../spec/sources/packages.ts";
 import type { MachineProfile } from "./preflight_protocol.ts";
 
 /** A package repository, with the URLs that one node uses. */

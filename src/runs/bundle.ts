@@ -11,15 +11,11 @@ import { issueMirrorCertificate } from "../assets/mirror_secrets.ts";
 import { splitCertificates } from "../assets/pki/certificate_details.ts";
 import { parametersFile, type RunCode } from "../assets/scripts/runnable_scripts.ts";
 import { formatEndpoint } from "../definition/endpoint.ts";
-import { criLoginToml, hostsToml, kubeletLoginsJson } from "../plan/containerd_config.ts";
-import {
-  assetPaths,
-  type ClusterPlan,
-  type PlannedSecret,
-  type SecretSource,
-} from "../plan/plan.ts";
-import { encryptionConfig } from "../plan/secret_documents.ts";
-import { s3Configuration } from "../plan/scheduled_snapshots.ts";
+import type { Ports } from "../ports.ts";
+import { criLoginToml, hostsToml, kubeletLoginsJson } from "../spec/containerd_config.ts";
+import { s3Configuration } from "../spec/scheduled_snapshots.ts";
+import { encryptionConfig } from "../spec/secret_documents.ts";
+import type { SecretFile } from "../spec/secret_files.ts";
 import {
   aptLoginEntry,
   type Credentials,
@@ -27,13 +23,12 @@ import {
   dnfLogin,
   type LoginFile,
   loginOf,
-} from "../plan/site/mirror_access.ts";
-import { mirrorAssets } from "../plan/site/pack_mirror.ts";
-import type { Ports } from "../ports.ts";
+} from "../spec/site/mirror_access.ts";
+import { mirrorAssets } from "../spec/site/pack_mirror.ts";
+import { assetPaths, type ClusterSpec, type SecretSource, type SecretSpec } from "../spec/spec.ts";
 import { hakubeVersion } from "../version.ts";
 import { mirrorLoginText } from "./mirror_login.ts";
 import type { HakubeError } from "../errors.ts";
-import type { SecretFile } from "../plan/secret_files.ts";
 
 /** `run.json` in the bundle: the settings of a run. They are flat, because the script reads them line by line. */
 export interface RunSettings {
@@ -117,7 +112,7 @@ export interface UnusableSecret extends SecretFile {
 }
 
 /** Whether hakube has the user's file from which a secret comes, if there is one. */
-export function isAvailable({ source }: PlannedSecret, secrets: UserSecrets): boolean {
+export function isAvailable({ source }: SecretSpec, secrets: UserSecrets): boolean {
   if (source.kind === "addon-file") return secrets.addonFiles?.has(source.addon) ?? false;
   if (source.kind === "cloud-config") return secrets.cloudConfig !== undefined;
   if (source.kind === "kubelet-login") {
@@ -135,22 +130,22 @@ export interface SecretSources extends UserSecrets {
 
 /**
  * Reads or generates the secrets for a node's bundle.
- * @param planned the secrets that this run needs
+ * @param wanted the secrets that this run needs
  * @returns their content, by path below `secrets/`
  */
 export async function bundleSecrets(
-  plan: ClusterPlan,
-  planned: readonly PlannedSecret[],
+  spec: ClusterSpec,
+  wanted: readonly SecretSpec[],
   sources: SecretSources,
 ): Promise<Map<string, Uint8Array>> {
-  const files = planned.map(async ({ bundlePath, source }) =>
-    [bundlePath, await secretBytes(plan, source, sources)] as const
+  const files = wanted.map(async ({ bundlePath, source }) =>
+    [bundlePath, await secretBytes(spec, source, sources)] as const
   );
   return new Map(await Promise.all(files));
 }
 
 async function secretBytes(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   source: SecretSource,
   sources: SecretSources,
 ): Promise<Uint8Array> {
@@ -169,9 +164,9 @@ async function secretBytes(
       ));
     case "discovery":
       if (sources.mayJoin === false) return new Uint8Array();
-      return await joinKubeconfig(plan, source.nodeName, sources);
+      return await joinKubeconfig(spec, source.nodeName, sources);
     case "node-certificate":
-      return encode(await issueNodeCertificate(assets, plan.definition, source.node, ports));
+      return encode(await issueNodeCertificate(assets, spec.definition, source.node, ports));
     case "mirror-certificate":
       return encode(await issueMirrorCertificate(assets, source.node, ports));
     case "cloud-config":
@@ -187,20 +182,20 @@ async function secretBytes(
     case "pack-login": {
       const password = await assets.readLine(mirrorAssets.password);
       return encode(
-        mirrorLoginText(source, password, plan.definition.mirrors, sources.credentials),
+        mirrorLoginText(source, password, spec.definition.mirrors, sources.credentials),
       );
     }
     default:
-      return encode(userLoginText(plan, source, findCredentials(source, sources)));
+      return encode(userLoginText(spec, source, findCredentials(source, sources)));
   }
 }
 
 async function joinKubeconfig(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   nodeName: string,
   { assets, ports }: SecretSources,
 ): Promise<Uint8Array> {
-  const { clusterName, masterLoadBalancerAddress } = plan.definition;
+  const { clusterName, masterLoadBalancerAddress } = spec.definition;
   const kubeconfig = await createKubeconfig(assets, {
     clusterName,
     server: `https://${formatEndpoint(masterLoadBalancerAddress)}`,
@@ -214,7 +209,7 @@ async function joinKubeconfig(
 
 /** Writes a login from one of the user's files for the program that needs it. */
 export function userLoginText(
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   source: Extract<SecretSource, { readonly credentialsFile: string }>,
   credentials: Credentials,
 ): string {

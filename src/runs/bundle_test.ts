@@ -7,8 +7,8 @@ import { MemoryFiles } from "../../tests/support/fakes/memory_files.ts";
 import { Rendering } from "../../tests/support/in_process/rendering.ts";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
 import { sha256 } from "../assets/digest.ts";
-import { getNodePlan } from "../plan/plan.ts";
-import { planCluster } from "../plan/plan_cluster.ts";
+import { clusterSpec } from "../spec/cluster_spec.ts";
+import { getNodeSpec } from "../spec/spec.ts";
 import { hakubeVersion } from "../version.ts";
 import {
   type BootInputs,
@@ -89,7 +89,7 @@ Deno.test("packBundle() returns the same bytes for the same content, with their 
   assert.equal(other.scriptSha256, first.scriptSha256);
 });
 
-const plan = planCluster(resolvedDefinition());
+const spec = clusterSpec(resolvedDefinition());
 
 /** Returns the secrets of a node as text, and the assets that were read for them. */
 async function readSecrets(nodeName: string): Promise<{
@@ -105,7 +105,7 @@ async function readSecrets(nodeName: string): Promise<{
     read.add(path);
     return readFile(path);
   };
-  const files = await bundleSecrets(plan, getNodePlan(plan, nodeName).secrets, {
+  const files = await bundleSecrets(spec, getNodeSpec(spec, nodeName).secrets, {
     assets: { ...assets, read: recorded(assets.read), readLine: recorded(assets.readLine) },
     ports: rendering,
     credentials: new Map(),
@@ -135,9 +135,9 @@ Deno.test("bundleSecrets() gives a worker only certificates for itself", async (
 
 Deno.test("bundleSecrets() gives a master every secret in its plan unchanged", async () => {
   const { secrets, rendering } = await readSecrets("m1");
-  const planned = getNodePlan(plan, "m1").secrets;
-  assert.deepEqual([...secrets.keys()].sort(), planned.map(({ bundlePath }) => bundlePath).sort());
-  for (const { bundlePath, source } of planned) {
+  const wanted = getNodeSpec(spec, "m1").secrets;
+  assert.deepEqual([...secrets.keys()].sort(), wanted.map(({ bundlePath }) => bundlePath).sort());
+  for (const { bundlePath, source } of wanted) {
     if (source.kind !== "asset") continue;
     assert.equal(secrets.get(bundlePath), rendering.files.text(`/assets/${source.path}`));
   }
@@ -151,7 +151,7 @@ Deno.test("bundleSecrets() generates the document that contains the encryption k
 });
 
 Deno.test("bundleSecrets() never sends keys that must stay on the admin machine", async () => {
-  for (const { node } of plan.nodes) {
+  for (const { node } of spec.nodes) {
     const { secrets, read, rendering } = await readSecrets(node.nodeName);
     for (const path of ["pki/etcd/ca-key.pem", "pki/kubernetes/front-proxy-ca.key"]) {
       assert.ok(!read.has(path), `${node.nodeName} reads ${path}`);
@@ -160,7 +160,7 @@ Deno.test("bundleSecrets() never sends keys that must stay on the admin machine"
     const caKey = rendering.files.text("/assets/pki/kubernetes/ca.key");
     const sent = [...secrets.values()].some((text) => text.includes(caKey));
     assert.equal(sent, node.role === "master", node.nodeName);
-    const others = plan.nodes.filter((other) => other.node !== node);
+    const others = spec.nodes.filter((other) => other.node !== node);
     for (const path of read) {
       for (const other of others) assert.ok(!path.includes(`-${other.node.nodeName}-`), path);
     }
@@ -186,21 +186,21 @@ Deno.test("bundleSecrets() throws the error of a failed read", async () => {
     readLine: failing,
   };
   const ports = new Rendering(new MemoryFiles());
-  const { secrets } = getNodePlan(plan, "m0");
+  const { secrets } = getNodeSpec(spec, "m0");
   await assert.rejects(
-    bundleSecrets(plan, secrets, { assets, ports, credentials: new Map() }),
+    bundleSecrets(spec, secrets, { assets, ports, credentials: new Map() }),
     /gone/,
   );
 });
 
 Deno.test("bundleSecrets() includes the cloud configuration unchanged", async () => {
-  const { hooks } = plan.definition;
-  const cloud = planCluster({
-    ...plan.definition,
+  const { hooks } = spec.definition;
+  const cloud = clusterSpec({
+    ...spec.definition,
     hooks: { ...hooks, cloudProviderConfig: "./cloud.conf" },
   });
   const cloudConfig = new TextEncoder().encode("[Global]\npassword=\u00e9\n");
-  const secrets = getNodePlan(cloud, "m0").secrets
+  const secrets = getNodeSpec(cloud, "m0").secrets
     .filter(({ source }) => source.kind === "cloud-config");
   const ports = new Rendering(new MemoryFiles());
   const sources = { assets: sameContent("x"), ports, credentials: new Map() };

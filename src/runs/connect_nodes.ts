@@ -3,9 +3,9 @@ import { sha256 } from "../assets/digest.ts";
 import { splitCertificates } from "../assets/pki/certificate_details.ts";
 import { mapLimit, type Semaphore } from "../concurrency.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
+import { assetPaths } from "../spec/spec.ts";
 import { quoteAll } from "../text.ts";
 import { AssetsError, ConnectionError, PreconditionError } from "../errors.ts";
-import { assetPaths } from "../plan/plan.ts";
 import type { Ports, SshConnection } from "../ports.ts";
 import {
   type LauncherOptions,

@@ -1,14 +1,14 @@
 import { createHash } from "node:crypto";
 import type { Mirrors } from "../definition/cluster_definition.ts";
-import { packHostsToml } from "../plan/containerd_config.ts";
-import type { MirrorLogin } from "../plan/plan.ts";
+import { packHostsToml } from "../spec/containerd_config.ts";
 import {
   aptLoginEntry,
   curlLogin,
   dnfLogin,
   type LoginFile,
   loginOf,
-} from "../plan/site/mirror_access.ts";
+} from "../spec/site/mirror_access.ts";
+import type { MirrorLogin } from "../spec/spec.ts";
 
 /**
  * Writes the login to the masters' mirrors for one program.

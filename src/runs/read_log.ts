@@ -5,8 +5,8 @@ import { sha256 } from "../assets/digest.ts";
 import { withDeadline } from "../deadline.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import { ConnectionError, PreconditionError } from "../errors.ts";
-import { type ClusterPlan, getNodePlan } from "../plan/plan.ts";
-import { isIssuedPerRun } from "../plan/plan_secrets.ts";
+import { isIssuedPerRun } from "../spec/secret_specs.ts";
+import { type ClusterSpec, getNodeSpec } from "../spec/spec.ts";
 import { bundleSecrets, isAvailable, type SecretSources } from "./bundle.ts";
 import { type RunOutput, RunOutputParser } from "./follow_run.ts";
 import type { LauncherSession, NodeGreeting } from "./launcher.ts";
@@ -60,14 +60,14 @@ export async function* readLog(
  * @param sources.onMissing called for each missing asset, because its content cannot be hidden
  */
 export async function createNodeMask(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   node: NodeDefinition,
   sources: Omit<SecretSources, "assets"> & {
     readonly assets: Pick<UnverifiedAssets, "directory" | "read">;
     readonly onMissing: (file: string) => void;
   },
 ): Promise<SecretMask> {
-  const { secrets } = getNodePlan(plan, node.nodeName);
+  const { secrets } = getNodeSpec(spec, node.nodeName);
   const kept = secrets.filter((secret) =>
     !isIssuedPerRun(secret.source) && isAvailable(secret, sources)
   );
@@ -83,7 +83,7 @@ export async function createNodeMask(
     read,
     readLine: async (path: string) => new TextDecoder().decode(await read(path)).trimEnd(),
   };
-  return createSecretMask(await bundleSecrets(plan, kept, { ...sources, assets }), sources);
+  return createSecretMask(await bundleSecrets(spec, kept, { ...sources, assets }), sources);
 }
 
 /** In bytes. It leaves room for the largest hooks. */

@@ -2,8 +2,8 @@ import type { CheckedAssets } from "../assets/check_assets.ts";
 import type { RunCode } from "../assets/scripts/runnable_scripts.ts";
 import type { Semaphore } from "../concurrency.ts";
 import { ConnectionError, InterruptedError, PreconditionError } from "../errors.ts";
-import type { ClusterPlan, PlannedSecret } from "../plan/plan.ts";
 import type { Files } from "../ports.ts";
+import type { ClusterSpec, SecretSpec } from "../spec/spec.ts";
 import {
   type Bundle,
   bundleSecrets,
@@ -38,7 +38,7 @@ const maxRestarts = 5;
 
 /** What all runs of one command share. */
 export interface RunContext extends ReconnectOptions, Pick<ConnectOptions, "connect"> {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   readonly assets: CheckedAssets;
   readonly files: Files;
   readonly userSecrets: UserSecrets;
@@ -65,8 +65,8 @@ export interface NodeRun {
   readonly settings: () => RunSettings;
   /** Called when it is needed, so that the scripts of thousands of nodes are not in memory at once. */
   readonly code: () => Promise<RunCode>;
-  /** The secrets of the node's plan that the script needs. */
-  readonly secrets: readonly PlannedSecret[];
+  /** The secrets of the node's spec that the script needs. */
+  readonly secrets: readonly SecretSpec[];
   /** See `SecretSources`. */
   readonly mayJoin?: boolean;
   readonly onMessage: OnMessage;
@@ -97,7 +97,7 @@ async function runWithLog(context: RunContext, run: NodeRun, log: NodeLog): Prom
   };
   try {
     const secrets = await context.signing(() =>
-      bundleSecrets(context.plan, run.secrets, { ...context, ...context.userSecrets, mayJoin })
+      bundleSecrets(context.spec, run.secrets, { ...context, ...context.userSecrets, mayJoin })
     );
     const history = await context.secretGuard.admit(connected, settings().phase, run.secrets);
     mask = createSecretMask(secrets, context.userSecrets);

@@ -11,7 +11,7 @@ import {
 import { SeededRandom } from "../../tests/support/fakes/seeded_random.ts";
 import { semaphore } from "../concurrency.ts";
 import { ConnectionError, PreconditionError } from "../errors.ts";
-import { planCluster } from "../plan/plan_cluster.ts";
+import { clusterSpec } from "../spec/cluster_spec.ts";
 import type { RunSettings } from "./bundle.ts";
 import { ConnectedNode } from "./connect_nodes.ts";
 import { NodeLog, RunFollower } from "./follow_run.ts";
@@ -98,12 +98,12 @@ function launcherCalls(next: () => LauncherCall | undefined) {
 async function createContext(events: ProgressEvent[]) {
   const rendering = new Rendering(new MemoryFiles());
   await rendering.render();
-  const [plan, assets] = [planCluster(resolvedDefinition()), await rendering.check()];
+  const [spec, assets] = [clusterSpec(resolvedDefinition()), await rendering.check()];
   return {
-    plan,
+    spec,
     assets,
     connect: () => Promise.reject(new Error("no run asks for a new login")),
-    secretGuard: new SecretGuard(plan, { assets, credentials: new Map() }, new Map(), false),
+    secretGuard: new SecretGuard(spec, { assets, credentials: new Map() }, new Map(), false),
     files: rendering.files,
     ports: { clock: new FixedClock(), random: new SeededRandom() },
     userSecrets: { credentials: new Map() },

@@ -8,10 +8,10 @@ import type { RunnableScripts } from "../assets/scripts/runnable_scripts.ts";
 import { semaphore } from "../concurrency.ts";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import type { ConnectionError } from "../errors.ts";
-import { addonSecrets } from "../plan/addons/addon_secrets.ts";
-import { type OperationName, operationSecrets } from "../plan/operations.ts";
-import { type ClusterPlan, getNodePlan, type PlannedSecret } from "../plan/plan.ts";
 import type { Ports } from "../ports.ts";
+import { addonSecrets } from "../spec/addons/addon_secrets.ts";
+import { type OperationName, operationSecrets } from "../spec/scripts.ts";
+import { type ClusterSpec, getNodeSpec, type SecretSpec } from "../spec/spec.ts";
 import {
   bundleSecrets,
   isAvailable,
@@ -32,7 +32,7 @@ import type { NodeOutcome, OnMessage } from "./run_events.ts";
 import { SecretGuard } from "./secret_guard.ts";
 
 export interface ScriptRunsOptions extends ConnectOptions {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   readonly assets: CheckedAssets;
   readonly ports: Pick<Ports, "files" | "clock" | "random">;
   /** The nodes to connect to in addition to all masters, in the definition's order. */
@@ -92,10 +92,10 @@ export class ScriptRuns implements AsyncDisposable {
   static async open(options: ScriptRunsOptions): Promise<ScriptRuns> {
     const stopRuns = new AbortController();
     const nodes = new Map<string, ConnectedNode>();
-    const { plan, assets, userSecrets, allowsOldSecrets = false } = options;
+    const { spec, assets, userSecrets, allowsOldSecrets = false } = options;
     const context = {
       ...options,
-      secretGuard: new SecretGuard(plan, { assets, ...userSecrets }, nodes, allowsOldSecrets),
+      secretGuard: new SecretGuard(spec, { assets, ...userSecrets }, nodes, allowsOldSecrets),
       files: options.ports.files,
       stopRuns: stopRuns.signal,
       upload: semaphore(options.concurrency),
@@ -110,7 +110,7 @@ export class ScriptRuns implements AsyncDisposable {
       stopRuns,
       count: 0,
     });
-    await runs.connect([...options.plan.definition.masters, ...options.nodes]);
+    await runs.connect([...options.spec.definition.masters, ...options.nodes]);
     return runs;
   }
 
@@ -135,9 +135,9 @@ export class ScriptRuns implements AsyncDisposable {
     this.#shared.failures.set(nodeName, failure);
   }
 
-  /** Uses the same connections, but gives operations the values of another plan. */
-  withPlan(plan: ClusterPlan): ScriptRuns {
-    return new ScriptRuns({ ...this.#options, plan }, this.#shared);
+  /** Uses the same connections, but gives operations the values of another spec. */
+  withSpec(spec: ClusterSpec): ScriptRuns {
+    return new ScriptRuns({ ...this.#options, spec }, this.#shared);
   }
 
   /** The code that the nodes get. */
@@ -189,12 +189,12 @@ export class ScriptRuns implements AsyncDisposable {
     inputs: ScriptInputs = {},
     onMessage: OnMessage = () => {},
   ): Promise<NodeOutcome> {
-    const { plan, scripts } = this.#options;
+    const { spec, scripts } = this.#options;
     return await this.runScript(nodeName, {
       phase: operation,
       name: `${operation.replaceAll("_", "-")}-${++this.#shared.count}`,
       inputs: () => inputs,
-      code: () => scripts.operation(operation, nodeName, inputs, plan),
+      code: () => scripts.operation(operation, nodeName, inputs, spec),
       secrets: this.#secretsOf(nodeName, operation),
       onMessage,
     });
@@ -202,9 +202,9 @@ export class ScriptRuns implements AsyncDisposable {
 
   /** The bundle of an operation, for a session that calls one of its functions to read something. */
   async bundle(node: string, operation: OperationName, inputs: ScriptInputs): Promise<Uint8Array> {
-    const { plan, scripts, userSecrets, startedBy } = this.#options;
-    const { script, companions } = await scripts.operation(operation, node, inputs, plan);
-    const secrets = await bundleSecrets(plan, this.#secretsOf(node, operation), {
+    const { spec, scripts, userSecrets, startedBy } = this.#options;
+    const { script, companions } = await scripts.operation(operation, node, inputs, spec);
+    const secrets = await bundleSecrets(spec, this.#secretsOf(node, operation), {
       ...this.#options,
       ...userSecrets,
     });
@@ -220,11 +220,11 @@ export class ScriptRuns implements AsyncDisposable {
   }
 
   /** An operation that cannot do without one of the user's files has checked it in its plan. */
-  #secretsOf(nodeName: string, operation: OperationName): PlannedSecret[] {
-    const { plan, userSecrets } = this.#options;
+  #secretsOf(nodeName: string, operation: OperationName): SecretSpec[] {
+    const { spec, userSecrets } = this.#options;
     return [
-      ...operationSecrets(operation, getNodePlan(plan, nodeName)),
-      ...operation === "addons" ? addonSecrets(plan.definition) : [],
+      ...operationSecrets(operation, getNodeSpec(spec, nodeName)),
+      ...operation === "addons" ? addonSecrets(spec.definition) : [],
     ].filter((secret) => isAvailable(secret, userSecrets));
   }
 

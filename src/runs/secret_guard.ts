@@ -1,7 +1,7 @@
+import { addonSecrets } from "../spec/addons/addon_secrets.ts";
+import { type ClusterSpec, getNodeSpec, type SecretSpec } from "../spec/spec.ts";
 import { listNames } from "../text.ts";
 import { AssetsError } from "../errors.ts";
-import { addonSecrets } from "../plan/addons/addon_secrets.ts";
-import { type ClusterPlan, getNodePlan, type PlannedSecret } from "../plan/plan.ts";
 import type { ConnectedNode } from "./connect_nodes.ts";
 import { SecretHistory } from "./secret_history.ts";
 import { type SecretVersion, secretVersions, type VersionSources } from "./secret_versions.ts";
@@ -27,7 +27,7 @@ export class SecretGuard {
    * @param allowsOld whether the user wants replaced secrets to become the current ones again
    */
   constructor(
-    readonly plan: ClusterPlan,
+    readonly spec: ClusterSpec,
     readonly sources: VersionSources,
     readonly nodes: ReadonlyMap<string, Node>,
     readonly allowsOld: boolean,
@@ -35,14 +35,14 @@ export class SecretGuard {
 
   /** Compares the secrets on this computer with the history of the masters. @returns undefined if none is old */
   async checkMasters(): Promise<AssetsError | undefined> {
-    const { plan, sources } = this;
-    const versions = plan.definition.masters.map(({ nodeName }) => {
-      const secrets = [...getNodePlan(plan, nodeName).secrets, ...addonSecrets(plan.definition)];
-      return secretVersions(plan, { secrets, sshKeyOf: nodeName }, sources);
+    const { spec, sources } = this;
+    const versions = spec.definition.masters.map(({ nodeName }) => {
+      const secrets = [...getNodeSpec(spec, nodeName).secrets, ...addonSecrets(spec.definition)];
+      return secretVersions(spec, { secrets, sshKeyOf: nodeName }, sources);
     });
     return oldSecretsError(
       this.#findOld((await Promise.all(versions)).flat(), this.#masters()),
-      this.plan.definition.recipients,
+      this.spec.definition.recipients,
     );
   }
 
@@ -54,16 +54,16 @@ export class SecretGuard {
   async admit(
     { node: { nodeName, role }, greeting }: Node,
     phase: string,
-    secrets: readonly PlannedSecret[],
+    secrets: readonly SecretSpec[],
   ): Promise<[path: string, text: string][]> {
     const sshKeyOf = phase === "node" || phase === "ssh_key" ? nodeName : undefined;
-    const sent = await secretVersions(this.plan, { secrets, sshKeyOf }, this.sources);
+    const sent = await secretVersions(this.spec, { secrets, sshKeyOf }, this.sources);
     if (sent.length === 0) return [];
     const previous = `${greeting.secretHistory} ${this.#lists.get(nodeName) ?? ""}`;
     // What a worker remembers can stop only its own boot script.
     const history = role === "master" ? this.#masters() : new SecretHistory().merge(previous);
     const old = this.#findOld(sent, history);
-    const error = oldSecretsError(old, this.plan.definition.recipients);
+    const error = oldSecretsError(old, this.spec.definition.recipients);
     if (error !== undefined && phase === "node") throw error;
     // A restore also works with old secrets, but that does not make them the current ones.
     for (const version of sent) if (!old.includes(version)) history.add(version);

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { readYaml } from "../formats/read_yaml.ts";
-import { secretValues } from "../plan/addons/addon_secrets.ts";
+import { secretValues } from "../spec/addons/addon_secrets.ts";
 import type { UserSecrets } from "./bundle.ts";
 
 /** Shorter pieces reveal nothing, and would match ordinary text too often. */

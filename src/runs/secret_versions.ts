@@ -1,9 +1,9 @@
 import { Buffer } from "node:buffer";
 import type { CheckedAssets } from "../assets/check_assets.ts";
 import { sha256 } from "../assets/digest.ts";
-import { type ClusterPlan, type PlannedSecret, sshKeyPath } from "../plan/plan.ts";
-import { isSharedKey } from "../plan/plan_secrets.ts";
-import { mirrorAssets } from "../plan/site/pack_mirror.ts";
+import { isSharedKey } from "../spec/secret_specs.ts";
+import { mirrorAssets } from "../spec/site/pack_mirror.ts";
+import { type ClusterSpec, type SecretSpec, sshKeyPath } from "../spec/spec.ts";
 import type { UserSecrets } from "./bundle.ts";
 
 /** Identifies one value of a secret, without revealing it. */
@@ -18,7 +18,7 @@ export interface SecretVersion {
 
 /** The secrets that a run brings to a node. */
 interface SentSecrets {
-  readonly secrets: readonly PlannedSecret[];
+  readonly secrets: readonly SecretSpec[];
   /** The name of the node, if the run concerns the cluster's SSH key for it. That key is not in the bundle. */
   readonly sshKeyOf?: string | undefined;
 }
@@ -32,7 +32,7 @@ type Value = readonly [origin: string, content: Uint8Array | string | undefined]
 
 /** Finds the values that these secrets have on this computer. A user's file that was not read is left out. */
 export async function secretVersions(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   { secrets, sshKeyOf }: SentSecrets,
   sources: VersionSources,
 ): Promise<SecretVersion[]> {
@@ -44,10 +44,10 @@ export async function secretVersions(
     const { source, bundlePath } = secret;
     // Each master has its own certificates, at the same paths as the others.
     const name = source.kind === "asset" ? source.path : `${source.kind} ${bundlePath}`;
-    return [name, await valueOf(plan, secret, sources)] as const;
+    return [name, await valueOf(spec, secret, sources)] as const;
   });
   if (sshKeyOf !== undefined) {
-    const path = `${sshKeyPath(plan.definition, sshKeyOf)}.pub`;
+    const path = `${sshKeyPath(spec.definition, sshKeyOf)}.pub`;
     found.push(assets.read(path).then((key) => [path, [`the SSH key of ${sshKeyOf}`, key]]));
   }
   return (await Promise.all(found)).flatMap(([name, value]) => {
@@ -63,8 +63,8 @@ export async function secretVersions(
  * @returns undefined if an old value can do no harm, or if another check finds it
  */
 async function valueOf(
-  { definition, cas }: ClusterPlan,
-  secret: PlannedSecret,
+  { definition, cas }: ClusterSpec,
+  secret: SecretSpec,
   { assets, credentials, cloudConfig, addonFiles }: VersionSources,
 ): Promise<Value | undefined> {
   const { source } = secret;

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import type { CheckedAssets } from "../assets/check_assets.ts";
 import { sha256 } from "../assets/digest.ts";
-import type { ClusterPlan, PlannedSecret, SecretSource } from "../plan/plan.ts";
+import type { ClusterSpec, SecretSource, SecretSpec } from "../spec/spec.ts";
 import { secretVersions } from "./secret_versions.ts";
 
-const plan = {
+const spec = {
   cas: [],
   definition: { mirrors: { images: { "quay.io": { credentialsFile: "login" } } } },
-} as unknown as ClusterPlan;
+} as unknown as ClusterSpec;
 
 const credentialsFile = "login";
 
@@ -24,13 +24,13 @@ const sources: readonly SecretSource[] = [
 
 function versionsWith(password: string, clusterId = "one") {
   const bytes = new TextEncoder().encode(password);
-  const secrets = sources.map((source): PlannedSecret => ({
+  const secrets = sources.map((source): SecretSpec => ({
     source,
     bundlePath: "file",
     installAs: undefined,
   }));
   const read = () => Promise.resolve(new Uint8Array(1));
-  return secretVersions(plan, { secrets }, {
+  return secretVersions(spec, { secrets }, {
     assets: { read, manifest: { clusterId } } as unknown as CheckedAssets,
     credentials: new Map([[credentialsFile, { user: "ann", password }]]),
     cloudConfig: bytes,

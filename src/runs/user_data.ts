@@ -4,10 +4,10 @@ import { renderUserData } from "../assets/scripts/render_user_data.ts";
 import { readTemplates } from "../assets/templates.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { formatEndpoint } from "../definition/endpoint.ts";
-import { autoscalingUser } from "../plan/autoscaling.ts";
-import type { ClusterPlan } from "../plan/plan.ts";
-import { planNewWorker } from "../plan/plan_cluster.ts";
 import type { Ports } from "../ports.ts";
+import { autoscalingUser } from "../spec/autoscaling.ts";
+import { newWorkerSpec } from "../spec/cluster_spec.ts";
+import type { ClusterSpec } from "../spec/spec.ts";
 import { bundleSecrets, type SecretSources } from "./bundle.ts";
 
 /** What clouds accept, in bytes. EC2 takes a file that gzip has compressed, but Hetzner only takes text. */
@@ -28,14 +28,14 @@ export interface UserData {
  * @param mustBeShort prefers Hetzner if the user data can fit only one of the limits
  */
 export async function createUserData(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   ttlHours: number,
   sources: SecretSources & { readonly ports: Pick<Ports, "clock" | "files" | "random"> },
   mustBeShort = false,
 ): Promise<UserData> {
-  const { definition } = plan;
+  const { definition } = spec;
   const { assets, ports } = sources;
-  const secrets = await bundleSecrets(plan, planNewWorker(definition).secrets, sources);
+  const secrets = await bundleSecrets(spec, newWorkerSpec(definition).secrets, sources);
   const credential = await createKubeconfig(assets, {
     clusterName: definition.clusterName,
     server: `https://${formatEndpoint(definition.masterLoadBalancerAddress)}`,
@@ -50,7 +50,7 @@ export async function createUserData(
   const expires = (credential.expiresEarly ?? end).toISOString();
   const templates = await readTemplates(ports.files);
   const render = (isCompressed: boolean): UserData => {
-    const text = renderUserData(plan, templates, { expires, files }, isCompressed);
+    const text = renderUserData(spec, templates, { expires, files }, isCompressed);
     return { text, expires, compressedSize: gzipSync(text, { level: 9 }).length };
   };
   const [short, plain] = [render(true), render(false)];

@@ -5,17 +5,17 @@ import { type ClusterSettings, clusterSettings } from "../assets/cluster_setting
 import { compareWritten } from "../assets/compare_setting.ts";
 import type { JsonValue } from "../definition/cluster_definition.ts";
 import { compareVersions, minorVersion } from "../definition/version.ts";
+import { apiServerSettings } from "../spec/merged_settings.ts";
+import type { ClusterSpec } from "../spec/spec.ts";
 import { linesIf } from "../text.ts";
 import { isObject } from "../json.ts";
-import { apiServerSettings } from "../plan/merged_settings.ts";
-import type { ClusterPlan } from "../plan/plan.ts";
 import { controlPlaneSettings } from "../cluster/compare/control_plane_settings.ts";
 import { parseYaml } from "../cluster/facts/parse_yaml.ts";
 import type { SnapshotContents } from "./snapshot_contents.ts";
 
 /** The cluster that a snapshot would return to. */
 export interface CurrentCluster {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   /** Names of the encryption keys on the masters. The first one is in use. */
   readonly keyNames: readonly string[];
   /** Whether the API servers encrypt what they write. */
@@ -69,15 +69,15 @@ export function compareSnapshot(
     joinTokens: tokenBindings.some((name) =>
       contents.objects.has(`/registry/clusterrolebindings/${name}`)
     ),
-    settings: differentSettings(contents, current.plan),
-    ...compareKubernetes(contents, current.plan),
+    settings: differentSettings(contents, current.spec),
+    ...compareKubernetes(contents, current.spec),
   };
 }
 
 /** The record of a snapshot has the version of the definition, which is not the running one before an upgrade. */
 function compareKubernetes(
   contents: SnapshotContents,
-  { definition: { kubernetesVersion: defined } }: ClusterPlan,
+  { definition: { kubernetesVersion: defined } }: ClusterSpec,
 ): Pick<SnapshotDifferences, "otherKubernetes"> {
   const { kubernetesVersion: stored } = kubeadmDocument(contents);
   const [, version] = (typeof stored === "string" && /^v(\d+\.\d+\.\d+)/.exec(stored)) || [];
@@ -89,9 +89,9 @@ function compareKubernetes(
 /** Compares the keys that the Secrets are encrypted with. A Secret without a key name is not encrypted. */
 function compareEncryption(
   contents: SnapshotContents,
-  { plan, keyNames, encrypts }: CurrentCluster,
+  { spec, keyNames, encrypts }: CurrentCluster,
 ): Pick<SnapshotDifferences, "missingKeys" | "oldKeys" | "outdatedSecrets"> {
-  const { encryption } = apiServerSettings(plan.definition);
+  const { encryption } = apiServerSettings(spec.definition);
   const secrets = [...contents.secrets.values()];
   const nothing = { missingKeys: [], oldKeys: [], outdatedSecrets: 0 };
   // hakube does not have the keys that a user manages, as in an adopted cluster.
@@ -168,9 +168,9 @@ function storedDocument(
 }
 
 /** Names the settings that the snapshot stores with other values than the definition has. */
-function differentSettings(contents: SnapshotContents, plan: ClusterPlan): string[] {
+function differentSettings(contents: SnapshotContents, spec: ClusterSpec): string[] {
   if (!contents.configMaps.has("kubeadm-config")) return [];
-  const wanted = clusterSettings(plan);
+  const wanted = clusterSettings(spec);
   const stored = storedSettings(contents);
   const { controlPlaneEndpoint, kubernetesVersion } = kubeadmDocument(contents);
   const flags = new Set(controlPlaneSettings(wanted))
@@ -180,7 +180,7 @@ function differentSettings(contents: SnapshotContents, plan: ClusterPlan): strin
   const settings = [
     ...linesIf(
       [controlPlaneEndpoint !== wanted["masterLoadBalancerAddress"], "masterLoadBalancerAddress"],
-      [kubernetesVersion !== `v${plan.definition.kubernetesVersion}`, "kubernetesVersion"],
+      [kubernetesVersion !== `v${spec.definition.kubernetesVersion}`, "kubernetesVersion"],
     ),
     ...flags,
     ...fields.map(({ name }) => name),

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
-import { planCluster } from "../plan/plan_cluster.ts";
+import { clusterSpec } from "../spec/cluster_spec.ts";
 import { compareSnapshot, describeKubernetes } from "./compare_snapshot.ts";
 
 Deno.test("only a snapshot from a later release of Kubernetes gets a warning", () => {
-  const plan = planCluster(resolvedDefinition({ kubernetesVersion: "1.36.7" }));
+  const spec = clusterSpec(resolvedDefinition({ kubernetesVersion: "1.36.7" }));
   const cases = {
     "v1.37.3": /^warning: the snapshot is from Kubernetes 1\.37\.3, .*upgrade the cluster/,
     "v1.36.8": /^The snapshot is from Kubernetes 1\.36\.8\.$/,
@@ -17,7 +17,7 @@ Deno.test("only a snapshot from a later release of Kubernetes gets a warning", (
     const configMaps = new Map([["kubeadm-config", kubeadm]]);
     const differences = compareSnapshot(
       { objects: new Set(), secrets: new Map(), configMaps, dataBytes: 0, alarms: [] },
-      { plan, keyNames: [], encrypts: true, ca: "", serviceAccountKeys: "" },
+      { spec, keyNames: [], encrypts: true, ca: "", serviceAccountKeys: "" },
     );
     assert.match(describeKubernetes(differences).join(), expected);
   }

@@ -2,10 +2,10 @@ import { join } from "node:path";
 import { encryptsSecrets } from "../assets/cluster_record.ts";
 import { EncryptionKeyAssets, oldEncryptionKeys } from "../assets/rotate_shared_keys.ts";
 import { etcdSettings } from "../definition/keys/etcd_keys.ts";
-import { assetPaths } from "../plan/plan.ts";
-import { frontProxyPaths } from "../plan/plan_certificates.ts";
-import type { EncryptionKey } from "../plan/secret_documents.ts";
 import type { LoadedCluster, WorkContext } from "../cluster/live_cluster.ts";
+import { frontProxyPaths } from "../spec/certificate_specs.ts";
+import type { EncryptionKey } from "../spec/secret_documents.ts";
+import { assetPaths } from "../spec/spec.ts";
 import { compareSnapshot, type SnapshotDifferences } from "./compare_snapshot.ts";
 import { readSnapshotContents, type SnapshotContents } from "./snapshot_contents.ts";
 
@@ -19,10 +19,10 @@ export interface ExaminedSnapshot {
 /** Reads a snapshot, and compares it with the assets. @returns undefined if it is no database of etcd */
 export async function examineSnapshot(
   file: string,
-  { plan, assets }: Pick<LoadedCluster, "plan" | "assets">,
+  { spec, assets }: Pick<LoadedCluster, "spec" | "assets">,
   ports: WorkContext["ports"],
 ): Promise<ExaminedSnapshot | undefined> {
-  const encryption = new EncryptionKeyAssets({ plan, directory: assets.directory, ports });
+  const encryption = new EncryptionKeyAssets({ spec, directory: assets.directory, ports });
   const current = await encryption.keys();
   // With two keys of the same name, hakube could not tell which Secrets still use the old one.
   const old = (await encryption.oldKeys())
@@ -31,7 +31,7 @@ export async function examineSnapshot(
   const contents = await readSnapshotContents(ports.files, file, keys);
   if (contents === undefined) return undefined;
   const differences = compareSnapshot(contents, {
-    plan,
+    spec,
     keyNames: current.map(({ name }) => name),
     encrypts: encryptsSecrets(assets.clusterRecord),
     ca: await assets.readLine(assetPaths.kubernetesCA),
@@ -44,14 +44,14 @@ export async function examineSnapshot(
 /** Says which keys are missing, and where to get them. An API server does not start with a Secret that it cannot read. */
 export function describeMissingKeys(
   { missingKeys }: SnapshotDifferences,
-  { plan, assets }: Pick<LoadedCluster, "plan" | "assets">,
+  { spec, assets }: Pick<LoadedCluster, "spec" | "assets">,
 ): { readonly problem: string; readonly hints: readonly string[] } | undefined {
   if (missingKeys.length === 0) return undefined;
   const old = join(assets.directory, oldEncryptionKeys);
   return {
     problem: `its Secrets need an encryption key that is missing: ${missingKeys.join(", ")}`,
     hints: [
-      ...(plan.definition.encryptionAtRest ? [] : ["encryptionAtRest is false in the definition"]),
+      ...(spec.definition.encryptionAtRest ? [] : ["encryptionAtRest is false in the definition"]),
       "if the snapshot is newer than the assets, import a new copy: hakube assets import FILE",
       `if the snapshot is older, add its key to ${old}: copy that file from an old backup of the assets, or append the lines of that backup's encryption.key`,
       "if the cluster uses another key with that name, replace it first: hakube rotate encryption-key DEFINITION",
@@ -65,9 +65,9 @@ const maxQuotaShare = 0.9;
 /** Says so if etcd would refuse all writes after a restore. */
 export function describeLackOfSpace(
   { dataBytes }: SnapshotContents,
-  { plan }: Pick<LoadedCluster, "plan">,
+  { spec }: Pick<LoadedCluster, "spec">,
 ): { readonly problem: string; readonly hints: readonly string[] } | undefined {
-  const { quotaBytes } = etcdSettings(plan.definition.etcd);
+  const { quotaBytes } = etcdSettings(spec.definition.etcd);
   if (dataBytes <= maxQuotaShare * quotaBytes) return undefined;
   const inMiB = (bytes: number): number => Math.ceil(bytes / 2 ** 20);
   return {

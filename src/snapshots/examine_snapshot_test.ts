@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { resolvedDefinition } from "../../tests/support/samples/resolved_definition.ts";
-import { planCluster } from "../plan/plan_cluster.ts";
+import { clusterSpec } from "../spec/cluster_spec.ts";
 import { packedSize } from "./bolt_file.ts";
 import { describeLackOfSpace } from "./examine_snapshot.ts";
 
@@ -15,7 +15,7 @@ Deno.test("data that leaves etcd no room is refused, with a quota that is large 
       dataBytes,
     };
     return describeLackOfSpace(contents, {
-      plan: planCluster(resolvedDefinition({ etcd: { quotaBytes } })),
+      spec: clusterSpec(resolvedDefinition({ etcd: { quotaBytes } })),
     });
   };
   assert.equal(lackWith("128Mi", 20_000), undefined);

@@ -10,9 +10,9 @@ import {
 } from "../assets/archive/age_file.ts";
 import type { Programs } from "../assets/scripts/library.ts";
 import type { ClusterDefinition, Snapshots } from "../definition/cluster_definition.ts";
+import { s3Download } from "../spec/scheduled_snapshots.ts";
 import { quote } from "../text.ts";
 import { UsageError } from "../errors.ts";
-import { s3Download } from "../plan/scheduled_snapshots.ts";
 import type { Files } from "../ports.ts";
 import { makeIgnoredDirectory } from "../runs/follow_run.ts";
 import type { LiveCluster } from "../cluster/live_cluster.ts";
@@ -21,7 +21,7 @@ import { type OnBytes, SnapshotSession } from "./snapshot_session.ts";
 import { transferProgress } from "./transfer_progress.ts";
 import { findCredentials } from "../runs/bundle.ts";
 
-type BucketAccess = Pick<LiveCluster, "plan" | "masters" | "userSecrets" | "ports" | "say"> & {
+type BucketAccess = Pick<LiveCluster, "spec" | "masters" | "userSecrets" | "ports" | "say"> & {
   readonly programs: Programs;
 };
 
@@ -55,7 +55,7 @@ export async function fetchSnapshot(
   file: string,
   access: BucketAccess,
 ): Promise<string> {
-  const { plan: { definition }, ports: { files, clock } } = access;
+  const { spec: { definition }, ports: { files, clock } } = access;
   const { url } = assertBucket(definition).s3;
   const read = (list: string) => readBucket(access, list, () => {}, readPage);
   const names = await listBucket(definition, clock.now(), read);
@@ -90,7 +90,7 @@ function assertBucket({ snapshots }: Pick<ClusterDefinition, "snapshots">): Snap
 
 /** Reads from the bucket through a master, because S3 may not be reachable from this machine. */
 async function readBucket<Result>(
-  { plan: { definition }, masters, userSecrets, programs }: BucketAccess,
+  { spec: { definition }, masters, userSecrets, programs }: BucketAccess,
   url: string,
   onProgress: OnBytes,
   receive: (pieces: AsyncIterable<Uint8Array>) => Promise<Result>,

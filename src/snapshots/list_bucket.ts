@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { PreconditionError } from "../errors.ts";
-import { type BucketList, bucketLists } from "../plan/scheduled_snapshots.ts";
+import { type BucketList, bucketLists } from "../spec/scheduled_snapshots.ts";
 
 /** Downloads a page of a list. @throws PreconditionError if the server refuses */
 export type PageReader = (url: string) => Promise<string>;

@@ -30,7 +30,7 @@ export interface CheckedSnapshot extends SnapshotChecksums {
  */
 export async function openSnapshot(
   path: string,
-  { plan: { definition }, assets }: Pick<LoadedCluster, "plan" | "assets">,
+  { spec: { definition }, assets }: Pick<LoadedCluster, "spec" | "assets">,
   options: OpenOptions,
   files: Files,
 ): Promise<CheckedSnapshot> {

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import type { EncryptionKey } from "../plan/secret_documents.ts";
+import type { EncryptionKey } from "../spec/secret_documents.ts";
 import type { SnapshotContents } from "./snapshot_contents.ts";
 import type { TrialAnswer } from "./snapshot_session.ts";
 import { examineSecret } from "./stored_secret.ts";

@@ -1,5 +1,5 @@
-import type { EncryptionKey } from "../plan/secret_documents.ts";
 import type { FileReader, Files } from "../ports.ts";
+import type { EncryptionKey } from "../spec/secret_documents.ts";
 import { BoltFormatError, packedSize, readBucket } from "./bolt_file.ts";
 import { fieldValues, objectData } from "./protobuf.ts";
 import { examineSecret, type StoredSecret } from "./stored_secret.ts";

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { xsalsa20poly1305 } from "@noble/ciphers/salsa.js";
 import { isObject } from "../json.ts";
 import { parseJson } from "../formats/read_json.ts";
-import type { EncryptionKey } from "../plan/secret_documents.ts";
+import type { EncryptionKey } from "../spec/secret_documents.ts";
 import { isPlainObject, objectData, secretType } from "./protobuf.ts";
 
 /** What hakube knows about a Secret in etcd. It keeps none of its content. */

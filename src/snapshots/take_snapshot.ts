@@ -6,8 +6,6 @@ import { dirname, join } from "node:path";
 import type { Programs } from "../assets/scripts/library.ts";
 import { unlessAborted } from "../deadline.ts";
 import { ConnectionError, InterruptedError, PreconditionError } from "../errors.ts";
-import { clientUrl } from "../plan/etcd_environment.ts";
-import type { ClusterPlan } from "../plan/plan.ts";
 import type { Clock } from "../ports.ts";
 import {
   assertCertificatesValid,
@@ -21,6 +19,8 @@ import { observeNodes } from "../cluster/observe.ts";
 import { computeQuorum, quorumHints, quorumProblem } from "../cluster/quorum.ts";
 import type { EtcdMember } from "../cluster/facts/etcd_members.ts";
 import { etcd } from "../cluster/facts/facts.ts";
+import { clientUrl } from "../spec/etcd_environment.ts";
+import type { ClusterSpec } from "../spec/spec.ts";
 import {
   assertPathFree,
   receiveSnapshot,
@@ -41,13 +41,13 @@ interface Masters extends Pick<ConnectedNodes, "failures"> {
 
 /** @returns undefined when etcd answers on no master */
 async function listMembers(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   masters: readonly Master[],
   programs: Programs,
   clock: Clock,
 ): Promise<readonly EtcdMember[] | undefined> {
   const seen = await observeNodes({
-    plan,
+    spec,
     nodes: masters.map(({ node }) => node),
     program: await programs.program("state"),
     concurrency: 1,
@@ -66,14 +66,14 @@ async function listMembers(
  *   master is reachable
  */
 export async function findSnapshotSource(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   nodes: Masters,
   programs: Programs,
   clock: Clock,
 ): Promise<Master> {
   const [failure] = nodes.failures.values();
   if (nodes.connected.length === 0 && failure !== undefined) throw failure;
-  const members = await listMembers(plan, nodes.connected, programs, clock);
+  const members = await listMembers(spec, nodes.connected, programs, clock);
   const findMaster = (url: string) => nodes.connected.find(({ node }) => url === clientUrl(node));
   const member = pickSnapshotSource(members ?? [], ({ clientUrl }) => !!findMaster(clientUrl));
   const source = findMaster(member?.clientUrl ?? "");
@@ -101,7 +101,7 @@ export async function findSnapshotSource(
 export async function takeSnapshot(
   { node, connection }: Master,
   target: SnapshotTarget,
-  cluster: WorkContext & Pick<LoadedCluster, "plan" | "assets">,
+  cluster: WorkContext & Pick<LoadedCluster, "spec" | "assets">,
   programs: Programs,
 ): Promise<SnapshotRecord> {
   const { ports: { files, clock }, stop } = cluster;
@@ -126,7 +126,7 @@ export async function saveSnapshot(cluster: LiveCluster, path: string): Promise<
   const target = { path, replace: false };
   await assertPathFree(files, target);
   const source = await findSnapshotSource(
-    cluster.plan,
+    cluster.spec,
     { connected: masters, failures },
     scripts,
     cluster.ports.clock,
@@ -136,7 +136,7 @@ export async function saveSnapshot(cluster: LiveCluster, path: string): Promise<
 }
 
 function snapshotOrigin(
-  { plan: { definition }, assets }: Pick<LoadedCluster, "plan" | "assets">,
+  { spec: { definition }, assets }: Pick<LoadedCluster, "spec" | "assets">,
   node: string,
   { status }: TakenSnapshot,
   takenAt: string,
@@ -166,6 +166,6 @@ export function snapshotPath(directory: string, clusterName: string, now: Date):
 }
 
 /** The path for a snapshot that an operation takes now. */
-export function newSnapshotPath({ snapshotDirectory, plan, ports }: LiveCluster): string {
-  return snapshotPath(snapshotDirectory, plan.definition.clusterName, ports.clock.now());
+export function newSnapshotPath({ snapshotDirectory, spec, ports }: LiveCluster): string {
+  return snapshotPath(snapshotDirectory, spec.definition.clusterName, ports.clock.now());
 }

@@ -1,7 +1,7 @@
 import { join } from "node:path/posix";
 import { ConnectionError, inTerminal } from "../errors.ts";
-import { assetPaths } from "../plan/plan.ts";
 import { formatAddress, type HostKey, type Ports } from "../ports.ts";
+import { assetPaths } from "../spec/spec.ts";
 import {
   formatKnownHost,
   type KnownHostKey,

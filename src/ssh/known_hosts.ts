@@ -2,8 +2,8 @@ import { Buffer } from "node:buffer";
 import { createHash, createHmac } from "node:crypto";
 import { join } from "node:path/posix";
 import { waitForAssetsLock } from "../assets/assets_lock.ts";
-import { assetPaths } from "../plan/plan.ts";
 import type { HostKey, Ports } from "../ports.ts";
+import { assetPaths } from "../spec/spec.ts";
 import { matchesAny } from "./patterns.ts";
 
 /** A key in a known_hosts file. */

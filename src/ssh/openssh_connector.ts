@@ -1,8 +1,8 @@
 import { join } from "node:path/posix";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import { ConnectionError } from "../errors.ts";
-import { assetPaths } from "../plan/plan.ts";
 import type { InstalledSsh, InstalledSshOptions, Ports, SshConnection } from "../ports.ts";
+import { assetPaths } from "../spec/spec.ts";
 import { expandHome } from "./expand_value.ts";
 import { saveHostKeys } from "./known_hosts.ts";
 import type { LoginPasswords } from "./login_passwords.ts";

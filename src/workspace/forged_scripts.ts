@@ -8,14 +8,14 @@ import { hasLibrary } from "../assets/scripts/runnable_scripts.ts";
 import { sshKeyComment } from "../assets/shared_secrets.ts";
 import { readTemplates } from "../assets/templates.ts";
 import { mayComeFromGit } from "../git/work_trees.ts";
+import type { Files } from "../ports.ts";
 import {
   assetPaths,
-  type ClusterPlan,
+  type ClusterSpec,
   scriptPath,
   sharedScriptPath,
   sshKeyPath,
-} from "../plan/plan.ts";
-import type { Files } from "../ports.ts";
+} from "../spec/spec.ts";
 import { hakubeVersion } from "../version.ts";
 
 /**
@@ -24,23 +24,23 @@ import { hakubeVersion } from "../version.ts";
  * @returns their paths in the assets
  */
 export async function findForgedScripts(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   directory: string,
   files: Files,
 ): Promise<string[]> {
   if (!await mayComeFromGit(files, join(directory, assetPaths.manifest))) return [];
-  const { definition } = plan;
+  const { definition } = spec;
   const manifest = await readManifest(files, directory);
   if (manifest?.hakubeVersion !== hakubeVersion || !isRenderedFrom(manifest, definition)) return [];
   const templates = await readTemplates(files);
-  if (!hasLibrary(manifest, plan, templates.library)) return [];
-  const renderer = scriptRenderer(plan, templates);
+  if (!hasLibrary(manifest, spec, templates.library)) return [];
+  const renderer = scriptRenderer(spec, templates);
   const differs = (path: string, text: string): string[] =>
     manifest.files[path] === sha256(text) ? [] : [path];
   const forged = [...renderer.sharedFiles].flatMap(([name, text]) =>
     differs(sharedScriptPath(definition, name), text)
   );
-  for (const node of plan.nodes) {
+  for (const node of spec.nodes) {
     const { nodeName } = node.node;
     // The public key comes from Git too.
     const key = extractPublicKey(

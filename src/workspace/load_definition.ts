@@ -13,12 +13,12 @@ import { parseDefinition } from "../definition/parse_definition.ts";
 import { tooLarge } from "../definition/syntax_tree.ts";
 import { withExactHooks } from "../earlier/inputs.ts";
 import { AssetsError, DefinitionError, UsageError } from "../errors.ts";
-import { checkMergedSettings } from "../plan/check_merged_settings.ts";
-import { knownNetworks } from "../plan/network/network_providers.ts";
-import { catalogForCopies, releaseCatalog, usesCopiedPackages } from "../plan/release_catalog.ts";
 import type { Ports } from "../ports.ts";
 import { checkIds } from "../preflight/preflight_checks.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
+import { checkMergedSettings } from "../spec/check_merged_settings.ts";
+import { knownNetworks } from "../spec/network/network_providers.ts";
+import { catalogForCopies, releaseCatalog, usesCopiedPackages } from "../spec/release_catalog.ts";
 import { definitionDirectory, definitionName, type ReadInput } from "./context.ts";
 import { decodeText } from "../formats/decode_text.ts";
 import {

@@ -9,8 +9,8 @@ import { repairRotations } from "../assets/repair_rotations.ts";
 import { AssetsError, DefinitionError, HakubeError } from "../errors.ts";
 import type { Finding } from "../finding.ts";
 import { conflictSides } from "../git/conflicts.ts";
-import type { ClusterPlan } from "../plan/plan.ts";
-import { planCluster } from "../plan/plan_cluster.ts";
+import { clusterSpec } from "../spec/cluster_spec.ts";
+import type { ClusterSpec } from "../spec/spec.ts";
 import type { WorkspaceContext } from "./context.ts";
 import { findForgedScripts } from "./forged_scripts.ts";
 import { findOutsideFiles, findUnapproved } from "./inputs/approved_files.ts";
@@ -37,7 +37,7 @@ export interface WorkspaceOptions {
 }
 
 export interface Workspace extends LoadedDefinition, RenderTarget {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   /** Only if the command needs them. */
   readonly assets: ChangeableAssets | undefined;
   /**
@@ -110,30 +110,30 @@ async function openWith(
     assets,
     fallback,
   });
-  let plan: ClusterPlan | undefined;
-  const planOnce = (): ClusterPlan => plan ??= planCluster(loaded.definition);
+  let spec: ClusterSpec | undefined;
+  const specOnce = (): ClusterSpec => spec ??= clusterSpec(loaded.definition);
   return {
     ...{ ...loaded, path, assetsDir, findings: [] },
-    assets: needs.assets && await loadAssets(planOnce(), needs, options, context),
-    // `validate` and `show` need no plan, which takes time for many nodes.
-    get plan() {
-      return planOnce();
+    assets: needs.assets && await loadAssets(specOnce(), needs, options, context),
+    // `validate` and `show` need no spec, which takes time for many nodes.
+    get spec() {
+      return specOnce();
     },
   };
 }
 
 async function loadAssets(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   { assets: scope = "all", runsBootScripts }: Needs,
   { assetsDir, allowEdited = false }: WorkspaceOptions,
   { ports }: WorkspaceContext,
 ): Promise<ChangeableAssets> {
-  await repairRotations(plan, assetsDir, ports).catch((error: unknown) => {
+  await repairRotations(spec, assetsDir, ports).catch((error: unknown) => {
     if (scope !== "used" || !(error instanceof AssetsError)) throw error;
   });
-  const forged = await findForgedScripts(plan, assetsDir, ports.files);
+  const forged = await findForgedScripts(spec, assetsDir, ports.files);
   const check = { scope, forged, allowEdited: allowEdited || !runsBootScripts };
-  return changeableAssets(plan, await checkAssets(plan, assetsDir, ports, check), ports, check);
+  return changeableAssets(spec, await checkAssets(spec, assetsDir, ports, check), ports, check);
 }
 
 /** Opens with the user's files. If that fails, it tries their copies in the assets, and warns if these work. */

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import { planCluster } from "../../src/plan/plan_cluster.ts";
 import type { Ssh } from "../../src/ports.ts";
 import { readCADigests } from "../../src/runs/connect_nodes.ts";
+import { clusterSpec } from "../../src/spec/cluster_spec.ts";
 import { definitionPath, installedSiteOf } from "../support/fakes/installed_site.ts";
 import { runInProcess } from "../support/fakes/cli_context.ts";
 import { hostileSsh } from "../support/fakes/hostile_node.ts";
 import { resolvedDefinition } from "../support/samples/resolved_definition.ts";
 import { apiList, nodeJson } from "../support/samples/api_lists.ts";
 
-const plan = planCluster(resolvedDefinition());
+const spec = clusterSpec(resolvedDefinition());
 
 /** What a worker says about the cluster. It has no API server. */
 const reports: Readonly<Record<string, Readonly<Record<string, string>>>> = {
@@ -29,11 +29,11 @@ const commands = [
 ];
 
 Deno.test("a compromised worker cannot change the plan for other nodes", async (t) => {
-  const files = await installedSiteOf(plan.definition);
+  const files = await installedSiteOf(spec.definition);
   const read = (path: string) => files.read(`/site/assets/${path}`);
   const [caSha256 = ""] = await readCADigests({ read });
   const attack = {
-    plan,
+    spec,
     words: "",
     replaces: () => false,
     start: "run",

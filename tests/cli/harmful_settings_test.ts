@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { renderAssets } from "../../src/assets/render_assets.ts";
 import { scriptRenderer } from "../../src/assets/render_script.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
+import { clusterSpec } from "../../src/spec/cluster_spec.ts";
 import { loadDefinition } from "../../src/workspace/load_definition.ts";
-import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { ProgramFiles, runInProcess } from "../support/fakes/cli_context.ts";
 import { FixedClock } from "../support/fakes/fixed_clock.ts";
 import { markInstalled } from "../support/in_process/installed_assets.ts";
@@ -32,10 +32,10 @@ async function runningCluster(): Promise<ProgramFiles> {
   const ports = new Rendering(files);
   const noInput = () => Promise.resolve(new Uint8Array());
   const { definition } = await loadDefinition(path, ports, noInput, { allowTwoMasters: false });
-  const plan = planCluster(definition);
+  const spec = clusterSpec(definition);
   await renderAssets(
-    plan,
-    scriptRenderer(plan, await readTemplates(files)),
+    spec,
+    scriptRenderer(spec, await readTemplates(files)),
     "/site/assets",
     ports,
     {

@@ -83,12 +83,12 @@ Deno.test("a pack is written for the containerd that the definition has with tha
     files.edit(definition, addresses);
     assert.equal(await renderedVersion(files), "2.4.2");
     if (installed) await markInstalled({ files, clock: new FixedClock() }, "/site/assets");
-    const { plan } = await openWorkspace(definition, needs.pack, { assetsDir: "/site/assets" }, {
+    const { spec } = await openWorkspace(definition, needs.pack, { assetsDir: "/site/assets" }, {
       ports: offlinePorts(files),
       readInput: () => assert.fail("the definition is a file"),
       environment: () => undefined,
     });
-    assert.equal(plan.definition.containerdVersion, version);
+    assert.equal(spec.definition.containerdVersion, version);
     files.edit(definition, `${addresses}pack: { file: ./site.tar, sha256: ${"a".repeat(64)} }\n`);
     assert.equal(await renderedVersion(files), version);
   }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
+import { clusterSpec } from "../../src/spec/cluster_spec.ts";
 import { FixedClock } from "../support/fakes/fixed_clock.ts";
 import { recordSettings, writeClusterRecord } from "../../src/assets/cluster_record.ts";
-import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { clusterSettings } from "../../src/assets/cluster_settings.ts";
 import { loadDefinition } from "../../src/workspace/load_definition.ts";
 import { markInstalled } from "../support/in_process/installed_assets.ts";
@@ -73,7 +73,7 @@ Deno.test("a running cluster keeps its network and its encryption", async () => 
   const { definition: installed } = await loadDefinition(definition, ports, rejectInput, {
     allowTwoMasters: false,
   });
-  await recordSettings(ports, "/site/assets", clusterSettings(planCluster(installed)));
+  await recordSettings(ports, "/site/assets", clusterSettings(clusterSpec(installed)));
   files.edit(definition, textWith({ podNetworkCIDR: "10.64.0.0/12", encryptionAtRest: false }));
   const message =
     /fixed in the running cluster "lab"\n {2}hint: podNetworkCIDR: the cluster has 10.32.0.0\/12, the definition has 10.64.0.0\/12\n {2}hint: encryptionAtRest: the cluster has true, the definition has false\n/;

@@ -6,9 +6,9 @@ import { createEd25519KeyFile, extractPublicKey } from "../../src/assets/openssh
 import { operationValuesFile, scriptRenderer } from "../../src/assets/render_script.ts";
 import { libraryFilesOf, libraryText, readLibrary } from "../../src/assets/scripts/library.ts";
 import { readTemplates } from "../../src/assets/templates.ts";
+import { clusterSpec } from "../../src/spec/cluster_spec.ts";
+import type { ClusterSpec, NodeSpec, SecretSpec } from "../../src/spec/spec.ts";
 import { loadDefinition } from "../../src/workspace/load_definition.ts";
-import type { ClusterPlan, NodePlan, PlannedSecret } from "../../src/plan/plan.ts";
-import { planCluster } from "../../src/plan/plan_cluster.ts";
 import { FixedClock } from "./fakes/fixed_clock.ts";
 import { SeededRandom } from "./fakes/seeded_random.ts";
 
@@ -29,8 +29,8 @@ async function sampleFiles(): Promise<string[]> {
   return (await denoFiles.list(samplesDirectory)).filter((name) => /\.(?:json|yaml)$/.test(name));
 }
 
-/** Plans the cluster of a sample. @throws DefinitionError if the sample is not valid */
-export async function planSample(name: string): Promise<ClusterPlan> {
+/** The spec of a sample. @throws DefinitionError if the sample is not valid */
+export async function sampleSpec(name: string): Promise<ClusterSpec> {
   const file = (await sampleFiles()).find((each) => parse(each).name === name);
   const { definition } = await loadDefinition(
     `${samplesDirectory}/${file}`,
@@ -38,14 +38,14 @@ export async function planSample(name: string): Promise<ClusterPlan> {
     () => Promise.reject(new Error("a sample is a file")),
     { allowTwoMasters: false, changesSettings: true },
   );
-  return planCluster(definition);
+  return clusterSpec(definition);
 }
 
-/** Renders all boot scripts of a plan, by node name. The SSH keys are always the same. */
-export async function sampleScripts(plan: ClusterPlan): Promise<Map<string, string>> {
-  const renderer = scriptRenderer(plan, await readTemplates(denoFiles));
+/** Renders all boot scripts of a spec, by node name. The SSH keys are always the same. */
+export async function sampleScripts(spec: ClusterSpec): Promise<Map<string, string>> {
+  const renderer = scriptRenderer(spec, await readTemplates(denoFiles));
   return new Map(
-    plan.nodes.map((node) => [node.node.nodeName, renderer.bootScript(node, sampleKey(node))]),
+    spec.nodes.map((node) => [node.node.nodeName, renderer.bootScript(node, sampleKey(node))]),
   );
 }
 
@@ -81,10 +81,10 @@ interface RenderedFile {
 
 /** The scripts and bundle contents of two masters and one worker. Other nodes differ only in names and addresses. */
 async function renderedFiles(sample: string): Promise<RenderedFile[]> {
-  const plan = await planSample(sample);
-  const renderer = scriptRenderer(plan, await readTemplates(denoFiles));
-  const masters = plan.nodes.filter(({ node }) => node.role === "master").slice(0, 2);
-  const workers = plan.nodes.filter(({ node }) => node.role === "worker").slice(0, 1);
+  const spec = await sampleSpec(sample);
+  const renderer = scriptRenderer(spec, await readTemplates(denoFiles));
+  const masters = spec.nodes.filter(({ node }) => node.role === "master").slice(0, 2);
+  const workers = spec.nodes.filter(({ node }) => node.role === "worker").slice(0, 1);
   const operations = renderer.sharedFiles.get(operationValuesFile) ?? "";
   return [
     ...[...masters, ...workers].flatMap((node) => {
@@ -108,23 +108,23 @@ function differences(before: string, after: string): string {
 }
 
 /** The boot script of each node, followed by the parts of the library that it loads. */
-export async function completeScripts(plan: ClusterPlan): Promise<Map<string, string>> {
+export async function completeScripts(spec: ClusterSpec): Promise<Map<string, string>> {
   const library = await readLibrary(denoFiles);
-  return new Map([...await sampleScripts(plan)].map(([name, script]) => [
+  return new Map([...await sampleScripts(spec)].map(([name, script]) => [
     name,
     script + libraryFilesOf(script).map((part) => libraryText(library, part)).join(""),
   ]));
 }
 
 /** Creates an SSH key that is always the same for a node. */
-function sampleKey({ node: { nodeName } }: NodePlan): string {
+function sampleKey({ node: { nodeName } }: NodeSpec): string {
   const seed = new SeededRandom(nodeName).bytes(32);
   return `${extractPublicKey(createEd25519KeyFile(seed, ""))} hakube sample ${nodeName}`;
 }
 
 /** Lists the files in a node's bundle, with their source and destination. */
-function bundleListing({ secrets }: NodePlan): string {
-  return secrets.map(({ bundlePath, source, installAs }: PlannedSecret) => {
+function bundleListing({ secrets }: NodeSpec): string {
+  return secrets.map(({ bundlePath, source, installAs }: SecretSpec) => {
     const from = source.kind === "asset" ? source.path : `secrets (${source.kind})`;
     const to = installAs === undefined
       ? "used from the bundle"

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { posix } from "node:path";
 import { type Header, pack } from "tar-stream";
 import { AssetsError } from "../../errors.ts";
-import { assetPaths } from "../../plan/plan.ts";
+import { assetPaths } from "../../spec/spec.ts";
 import { directoryMode } from "../asset_inventory.ts";
 import type { TreeFile } from "../assets_tree.ts";
 import { unpackTar } from "../../formats/read_archive.ts";

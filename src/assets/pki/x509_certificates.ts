@@ -4,9 +4,9 @@
 
 import type { Extension, Name, X509Certificate } from "@peculiar/x509";
 import { AssetsError } from "../../errors.ts";
-import type { CertificatePlan } from "../../plan/plan.ts";
-import { leafRenewalDays } from "../../plan/plan_certificates.ts";
 import type { Ports } from "../../ports.ts";
+import { leafRenewalDays } from "../../spec/certificate_specs.ts";
+import type { CertificateSpec } from "../../spec/spec.ts";
 import { daysUntil, randomSerial, splitCertificates, validity } from "./certificate_details.ts";
 import {
   generateKeyPair,
@@ -218,7 +218,7 @@ async function caIdentifier({ certificate }: SigningCA) {
 
 /** The content of a leaf certificate. */
 export type CertificateRequest = Pick<
-  CertificatePlan,
+  CertificateSpec,
   "commonName" | "organization" | "dnsNames" | "ipAddresses" | "usages" | "validityHours"
 >;
 

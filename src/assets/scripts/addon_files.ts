@@ -4,14 +4,14 @@ import {
   archivePath,
   type ClusterDefinition,
 } from "../../definition/cluster_definition.ts";
-import { addonAccess, addonDownload, addonHelm } from "../../plan/addons/addon_downloads.ts";
-import { curlOptions } from "../../plan/site/mirror_access.ts";
-import type { ValueGroup } from "../../plan/value_group.ts";
-import { toYaml } from "../../plan/yaml_documents.ts";
+import { addonAccess, addonDownload, addonHelm } from "../../spec/addons/addon_downloads.ts";
+import { lookupUrl } from "../../spec/addons/chart_place.ts";
+import { helmValues } from "../../spec/helm.ts";
+import { curlOptions } from "../../spec/site/mirror_access.ts";
+import type { ValueGroup } from "../../spec/value_group.ts";
+import { toYaml } from "../../spec/yaml_documents.ts";
 import { jsonDigest } from "../digest.ts";
 import { groupsText } from "./assignments.ts";
-import { helmValues } from "../../plan/helm.ts";
-import { lookupUrl } from "../../plan/addons/chart_place.ts";
 
 type File = readonly [path: string, text: string];
 

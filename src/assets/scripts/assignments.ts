@@ -1,5 +1,5 @@
-import type { ShellValue, ValueGroup } from "../../plan/value_group.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
+import type { ShellValue, ValueGroup } from "../../spec/value_group.ts";
 
 const maxColumns = 118;
 

@@ -3,8 +3,8 @@
  */
 
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
-import { clusterStepsOf, listOf, stepsOf } from "../../plan/steps/node_steps.ts";
 import type { Files } from "../../ports.ts";
+import { clusterStepsOf, listOf, stepsOf } from "../../spec/steps/node_steps.ts";
 import { listBundled, readBundledText } from "../bundled_files.ts";
 import { sha256 } from "../digest.ts";
 

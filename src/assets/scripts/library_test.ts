@@ -5,12 +5,12 @@ import {
   resolvedAddon,
   resolvedDefinition,
 } from "../../../tests/support/samples/resolved_definition.ts";
-import { planSample, sampleNames } from "../../../tests/support/rendered_samples.ts";
+import { sampleNames, sampleSpec } from "../../../tests/support/rendered_samples.ts";
 import { completeHost } from "../../definition/host_settings.ts";
-import { newWorker } from "../../plan/autoscaling.ts";
-import { operationNames } from "../../plan/operations.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
-import { planCluster } from "../../plan/plan_cluster.ts";
+import { newWorker } from "../../spec/autoscaling.ts";
+import { clusterSpec } from "../../spec/cluster_spec.ts";
+import { operationNames } from "../../spec/scripts.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import { operationValuesFile, scriptRenderer } from "../render_script.ts";
 import { readTemplates } from "../templates.ts";
 import { addonFiles } from "./addon_files.ts";
@@ -28,11 +28,11 @@ import { calledFunctions, onlyCode, type ShellPiece, shellPieces } from "./shell
 const templates = await readTemplates(new ProgramFiles());
 const { library } = templates;
 /** Between them, they have each load balancer and each package manager. */
-const withOperations = await Promise.all(["minimal", "rocky", "keepalived", "ha"].map(planSample));
-const plans = [
+const withOperations = await Promise.all(["minimal", "rocky", "keepalived", "ha"].map(sampleSpec));
+const specs = [
   ...withOperations,
-  ...await Promise.all((await sampleNames()).map(planSample)),
-  ...Object.values(otherDefinitions).map((keys) => planCluster(resolvedDefinition(keys))),
+  ...await Promise.all((await sampleNames()).map(sampleSpec)),
+  ...Object.values(otherDefinitions).map((keys) => clusterSpec(resolvedDefinition(keys))),
 ];
 
 /** Everything that bash has loaded for one phase on one node. */
@@ -55,13 +55,13 @@ const workerOperations = [
 const addonValues = addonFiles(resolvedDefinition({ addons: [resolvedAddon()] }))
   .get("cluster/addons/web/settings.sh") ?? "";
 
-function runsOf(plan: ClusterPlan): Run[] {
-  const hasOperations = withOperations.includes(plan);
-  const renderer = scriptRenderer(plan, templates);
+function runsOf(spec: ClusterSpec): Run[] {
+  const hasOperations = withOperations.includes(spec);
+  const renderer = scriptRenderer(spec, templates);
   const values = renderer.sharedFiles.get(operationValuesFile) ?? "";
-  const byRole = new Map(plan.nodes.map((one) => [one.node.role, one]));
-  return [...byRole].flatMap(([role, nodePlan]) => {
-    const script = renderer.bootScript(nodePlan, "key");
+  const byRole = new Map(spec.nodes.map((one) => [one.node.role, one]));
+  return [...byRole].flatMap(([role, nodeSpec]) => {
+    const script = renderer.bootScript(nodeSpec, "key");
     const isMaster = role === "master";
     const phases = ["node", ...isMaster ? ["cluster"] : []];
     if (hasOperations) phases.push(...isMaster ? operationNames : workerOperations);
@@ -82,7 +82,7 @@ function runsOf(plan: ClusterPlan): Run[] {
       ) => onlyCode(text.replaceAll(/<<'(END_OF_FILE_*)'\n[^]*?^\1\n/gm, "\n")));
       const texts = [...own, ...loaded.map((libraryFile) => code.get(libraryFile) ?? "")];
       return {
-        title: `${phase} on ${nodePlan.node.nodeName}`,
+        title: `${phase} on ${nodeSpec.node.nodeName}`,
         phase,
         isMaster,
         libraryFiles: [...libraryFiles],
@@ -93,7 +93,7 @@ function runsOf(plan: ClusterPlan): Run[] {
 }
 
 const code = new Map([...library].map(([libraryFile, text]) => [libraryFile, onlyCode(text)]));
-const runs = plans.flatMap(runsOf);
+const runs = specs.flatMap(runsOf);
 
 const knownPieces = new Map<string, ShellPiece[]>();
 
@@ -132,7 +132,7 @@ function reachedText({ texts, phase }: Run): string {
 }
 
 Deno.test("each file of the library is used, and each operation has one", () => {
-  const { definition } = plans[0] as ClusterPlan;
+  const { definition } = specs[0] as ClusterSpec;
   const used = new Set([
     ...runs.flatMap(({ libraryFiles }) => libraryFiles),
     ...Object.values(programLibraries).flat(),

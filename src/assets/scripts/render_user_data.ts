@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { gzipSync } from "node:zlib";
-import { bundleDirectory, type ClusterPlan, type PlannedFile } from "../../plan/plan.ts";
-import { planNewWorker } from "../../plan/plan_cluster.ts";
+import { newWorkerSpec } from "../../spec/cluster_spec.ts";
+import { bundleDirectory, type ClusterSpec, type FileSpec } from "../../spec/spec.ts";
 import { hakubeVersion } from "../../version.ts";
 import { scriptRenderer, templateRenderer } from "../render_script.ts";
 import type { Templates } from "../templates.ts";
@@ -30,17 +30,17 @@ export interface UserDataSecrets {
  * @param isCompressed whether to compress all but the user's hooks. That halves the text, but it grows after gzip.
  */
 export function renderUserData(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   templates: Templates,
   credential: UserDataSecrets | undefined,
   isCompressed = false,
 ): string {
-  const { node, secrets, files: planned } = planNewWorker(plan.definition);
-  const written = planned.filter(({ step }) => step !== "upgrade").map(withShortComment);
+  const { node, secrets, files: wanted } = newWorkerSpec(spec.definition);
+  const written = wanted.filter(({ step }) => step !== "upgrade").map(withShortComment);
   const texts = new Map([...templates.texts].map(([name, text]) => [name, withoutComments(text)]));
-  const script = scriptRenderer(plan, { ...templates, texts })
+  const script = scriptRenderer(spec, { ...templates, texts })
     .bootScript({ node, secrets, files: written }, "");
-  const library = usedCode(templates.library, bootLibrary(plan.definition, node), script);
+  const library = usedCode(templates.library, bootLibrary(spec.definition, node), script);
   const pieces = shellPieces(script);
   const textOf = (hooks: boolean): string =>
     pieces.filter(({ name }) => /^(pre|post)install_hook$/.test(name ?? "") === hooks)
@@ -51,7 +51,7 @@ export function renderUserData(
     /^set -[^]*/m,
     isCompressed ? withoutComments : String,
   );
-  return templateRenderer(plan, { ...templates, texts: new Map([["user_data", frame]]) })(
+  return templateRenderer(spec, { ...templates, texts: new Map([["user_data", frame]]) })(
     "user_data",
     {
       node,
@@ -66,7 +66,7 @@ export function renderUserData(
 }
 
 /** YAML and the files of the user stay as they are, because a `#` in them can be part of a text. */
-function withShortComment(file: PlannedFile): PlannedFile {
+function withShortComment(file: FileSpec): FileSpec {
   if (file.path.endsWith(".yaml") || file.reference !== undefined) return file;
   const content = withoutComments(file.content).replace(/^(# Written by hakube\.).*/, "$1");
   return { ...file, content };

@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import type { OperationName } from "../../plan/operations.ts";
-import { type ClusterPlan, getNodePlan, sharedScriptPath } from "../../plan/plan.ts";
+import type { OperationName } from "../../spec/scripts.ts";
+import { type ClusterSpec, getNodeSpec, sharedScriptPath } from "../../spec/spec.ts";
 import type { CheckedAssets } from "../check_assets.ts";
 import { sha256 } from "../digest.ts";
 import type { Manifest } from "../manifest.ts";
@@ -40,7 +40,7 @@ export type ScriptSource = "assets" | "binary";
 /** Whether the assets were rendered with this library. Only then do their programs understand this hakube. */
 export function hasLibrary(
   { files }: Pick<Manifest, "files">,
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   library: Library,
 ): boolean {
   return library.entries().every(([libraryFile, text]) =>
@@ -55,7 +55,7 @@ export class RunnableScripts {
   #renderer: ScriptRenderer | undefined;
 
   constructor(
-    readonly plan: ClusterPlan,
+    readonly spec: ClusterSpec,
     readonly assets: Pick<CheckedAssets, "directory" | "read" | "script" | "edited">,
     readonly templates: Templates,
     readonly source: ScriptSource,
@@ -64,7 +64,7 @@ export class RunnableScripts {
   /** Where the user can read the operations; undefined if they come from the binary. */
   get operationsDirectory(): string | undefined {
     if (this.source === "binary") return undefined;
-    return join(this.assets.directory, sharedScriptPath(this.plan.definition, "lib/operations"));
+    return join(this.assets.directory, sharedScriptPath(this.spec.definition, "lib/operations"));
   }
 
   /** The boot script of a node, with its library. @throws AssetsError if a file is missing or has changed */
@@ -75,21 +75,21 @@ export class RunnableScripts {
 
   /**
    * An operation on a node.
-   * @param plan has the values and files for this run
+   * @param spec has the values and files for this run
    * @throws AssetsError if a file is missing or has changed
    */
   async operation(
     operation: OperationName,
     nodeName: string,
     inputs: Readonly<Record<string, string>>,
-    plan: ClusterPlan = this.plan,
+    spec: ClusterSpec = this.spec,
   ): Promise<RunCode> {
     // A master that was deleted from the definition has no script in the assets any more.
-    const isDefined = this.plan.nodes.some(({ node }) => node.nodeName === nodeName);
+    const isDefined = this.spec.nodes.some(({ node }) => node.nodeName === nodeName);
     const script = isDefined
       ? await this.#scriptOf(nodeName)
-      : scriptRenderer(plan, this.templates).bootScript(getNodePlan(plan, nodeName), "");
-    const replaced = isDefined ? replacements(this.plan, plan, nodeName) : [];
+      : scriptRenderer(spec, this.templates).bootScript(getNodeSpec(spec, nodeName), "");
+    const replaced = isDefined ? replacements(this.spec, spec, nodeName) : [];
     const data = [...replaced, ...await this.#filesOfUser(operation)];
     const parameters = { operation, inputs, replaced: sha256(JSON.stringify(data)) };
     return {
@@ -114,7 +114,7 @@ export class RunnableScripts {
     }
     if (operation !== "addons") return [];
     const files: [string, string][] = [];
-    for (const path of addonFiles(this.plan.definition).keys()) {
+    for (const path of addonFiles(this.spec.definition).keys()) {
       files.push([path, await this.#read(path, this.source)]);
     }
     return files;
@@ -124,11 +124,11 @@ export class RunnableScripts {
     const stored = this.source === "assets" ? await this.assets.script(nodeName) : "";
     // `render --no-overwrite-scripts` can keep the script of an earlier hakube.
     if (libraryFilesOf(stored).length > 0) return stored;
-    return this.#builtIn.bootScript(getNodePlan(this.plan, nodeName), "");
+    return this.#builtIn.bootScript(getNodeSpec(this.spec, nodeName), "");
   }
 
   get #builtIn(): ScriptRenderer {
-    return this.#renderer ??= scriptRenderer(this.plan, this.templates);
+    return this.#renderer ??= scriptRenderer(this.spec, this.templates);
   }
 
   async #libraryOf(
@@ -165,7 +165,7 @@ export class RunnableScripts {
       return text;
     }
     const text = this.#shared.get(name) ??
-      this.assets.read(sharedScriptPath(this.plan.definition, name))
+      this.assets.read(sharedScriptPath(this.spec.definition, name))
         .then((bytes) => new TextDecoder().decode(bytes));
     this.#shared.set(name, text);
     return await text;
@@ -173,19 +173,19 @@ export class RunnableScripts {
 }
 
 /**
- * The values and files of a node that are different in another plan. They are sent as data, so that the script stays the
+ * The values and files of a node that are different in another spec. They are sent as data, so that the script stays the
  * one in the assets: see `replace_values` and `with_file` in the library.
  * @returns texts by their path next to the script
  */
 export function replacements(
-  rendered: ClusterPlan,
-  other: ClusterPlan,
+  rendered: ClusterSpec,
+  other: ClusterSpec,
   nodeName: string,
 ): [path: string, text: string][] {
   if (other === rendered) return [];
-  const [before, after] = [rendered, other].map((plan) => {
-    const nodePlan = getNodePlan(plan, nodeName);
-    const groups = [...nodeValues(plan, nodePlan, ""), ...sharedValues(plan, nodePlan.node)];
+  const [before, after] = [rendered, other].map((spec) => {
+    const nodeSpec = getNodeSpec(spec, nodeName);
+    const groups = [...nodeValues(spec, nodeSpec, ""), ...sharedValues(spec, nodeSpec.node)];
     // No operation reads an associative array that can differ: they have checksums, or belong to a service.
     const values = groups.filter(({ isReadonly }) => !isReadonly).flatMap((group) =>
       Object.entries(group.values)
@@ -195,7 +195,7 @@ export function replacements(
       ...values.map(([name, words]) =>
         [`values/${name}`, words.map((word) => `${word}\n`).join("")] as const
       ),
-      ...nodePlan.files.map(({ path, content }) => [`files${path}`, content] as const),
+      ...nodeSpec.files.map(({ path, content }) => [`files${path}`, content] as const),
     ]);
   });
   return [...after ?? []].filter(([path, text]) => before?.get(path) !== text);

@@ -5,30 +5,30 @@ import {
   type NodeDefinition,
 } from "../../definition/cluster_definition.ts";
 import { formatEndpoint, urlHost } from "../../definition/endpoint.ts";
-import { apiServiceIP } from "../../plan/api_proxy.ts";
-import { externalEtcd } from "../../plan/cluster_configuration.ts";
-import { clientUrl } from "../../plan/etcd_environment.ts";
-import { patchDirectory } from "../../plan/kubeadm_documents.ts";
+import { apiServiceIP } from "../../spec/api_proxy.ts";
+import { clusterRenewalDays } from "../../spec/certificate_specs.ts";
+import { externalEtcd } from "../../spec/cluster_configuration.ts";
+import { clientUrl } from "../../spec/etcd_environment.ts";
+import { patchDirectory } from "../../spec/kubeadm_documents.ts";
 import {
   findNetworkProvider,
   hasNetwork,
   needsKubeProxy,
-} from "../../plan/network/network_providers.ts";
-import { keepsSwap } from "../../plan/node_settings.ts";
-import { listOf, stepsByRole } from "../../plan/steps/node_steps.ts";
-import type { ClusterPlan, NodePlan } from "../../plan/plan.ts";
-import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
-import { removedNodeMessage } from "../../plan/removed_nodes.ts";
-import { group, type ValueGroup, yesOrNo } from "../../plan/value_group.ts";
-import { verifyBytes, verifyNamespace, verifyPort } from "../../plan/verify_documents.ts";
+} from "../../spec/network/network_providers.ts";
+import { keepsSwap } from "../../spec/node_settings.ts";
+import { removedNodeMessage } from "../../spec/removed_nodes.ts";
+import type { ClusterSpec, NodeSpec } from "../../spec/spec.ts";
+import { listOf, stepsByRole } from "../../spec/steps/node_steps.ts";
+import { group, type ValueGroup, yesOrNo } from "../../spec/value_group.ts";
+import { verifyBytes, verifyNamespace, verifyPort } from "../../spec/verify_documents.ts";
 import { listName } from "./list_names.ts";
 
 /** The variables that the library reads. A script has only those that its node needs, so that it changes less often. */
 
 /** The values that are particular to one node. They come first in its script. */
 export function nodeValues(
-  { definition }: ClusterPlan,
-  { node, secrets }: NodePlan,
+  { definition }: ClusterSpec,
+  { node, secrets }: NodeSpec,
   loginPublicKey: string,
 ): ValueGroup[] {
   const { nodeName, privateIP, privateIPs, role } = node;
@@ -51,8 +51,8 @@ export function nodeValues(
 }
 
 /** The values that are the same for all nodes with the role and the package manager of this one. */
-export function sharedValues(plan: ClusterPlan, node: NodeDefinition): ValueGroup[] {
-  const { definition } = plan;
+export function sharedValues(spec: ClusterSpec, node: NodeDefinition): ValueGroup[] {
+  const { definition } = spec;
   const { kubernetesVersion, containerdVersion, etcdVersion } = definition;
   const isMaster = node.role === "master";
   const fixed = {
@@ -92,8 +92,8 @@ function clusterValues(definition: ClusterDefinition, node: NodeDefinition): Val
 
 /** Tells a node what to remove if an earlier definition has left it, or if the node is reset. */
 export function removalValues(
-  { definition }: ClusterPlan,
-  { node, files, secrets }: NodePlan,
+  { definition }: ClusterSpec,
+  { node, files, secrets }: NodeSpec,
 ): ValueGroup["values"] {
   const installed = secrets.flatMap(({ installAs }) => installAs ?? []);
   return {
@@ -106,7 +106,7 @@ export function removalValues(
 }
 
 /** The values that only operations need. In a boot script, a new node would change the scripts of all others. */
-export function operationValues({ definition }: ClusterPlan): ValueGroup[] {
+export function operationValues({ definition }: ClusterSpec): ValueGroup[] {
   const { masters, kubeadm, dnsDomain } = definition;
   return [
     group("The cluster", {

@@ -1,5 +1,5 @@
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
-import { type NodeStep, resolve } from "../../plan/steps/node_step.ts";
+import { type NodeStep, resolve } from "../../spec/steps/node_step.ts";
 
 const secondsEnd = 25;
 const probeWidth = 30;

@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import { AssetsError } from "../../errors.ts";
-import { assetPaths } from "../../plan/plan.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
+import { assetPaths } from "../../spec/spec.ts";
 import { listNames } from "../../text.ts";
 import {
   contentsOf,

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { AssetsError } from "../../errors.ts";
 import { WorkTrees } from "../../git/work_trees.ts";
-import { assetPaths } from "../../plan/plan.ts";
 import type { Files } from "../../ports.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
+import { assetPaths } from "../../spec/spec.ts";
 import { unknownIndexError } from "../local_files.ts";
 import { sealedPaths } from "./sealed_paths.ts";
 

@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import { z } from "zod";
 import { AssetsError } from "../../errors.ts";
 import { parseJson } from "../../formats/read_json.ts";
+import { assetPaths } from "../../spec/spec.ts";
 import { hakubeVersion } from "../../version.ts";
 import {
   type AgeKey,
@@ -19,7 +20,6 @@ import { modeOf } from "./local_secrets.ts";
 import { isSealed } from "./sealed_paths.ts";
 import { sealedFormat, type SecretsVersion, unsealed, versionSchema } from "./secrets_version.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
-import { assetPaths } from "../../plan/plan.ts";
 
 /** The file in the archive that describes the others. */
 const indexPath = "secrets.json";

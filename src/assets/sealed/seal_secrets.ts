@@ -6,8 +6,8 @@
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { AssetsError } from "../../errors.ts";
-import { assetPaths } from "../../plan/plan.ts";
 import type { Files, Ports } from "../../ports.ts";
+import { assetPaths } from "../../spec/spec.ts";
 import { publicMode } from "../asset_inventory.ts";
 import { jsonDigest, sha256 } from "../digest.ts";
 import { encryptVersion } from "./encrypted_version.ts";

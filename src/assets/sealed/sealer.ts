@@ -1,6 +1,6 @@
 import { join, relative } from "node:path";
-import { assetPaths } from "../../plan/plan.ts";
 import type { Lock, Ports } from "../../ports.ts";
+import { assetPaths } from "../../spec/spec.ts";
 import { waitForAssetsLock } from "../assets_lock.ts";
 import { isSealedAlready, sealSecrets } from "./seal_secrets.ts";
 import { isSealed } from "./sealed_paths.ts";

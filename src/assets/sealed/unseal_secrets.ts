@@ -1,8 +1,9 @@
 import { dirname, join } from "node:path";
 import { AssetsError } from "../../errors.ts";
 import { conflictSides } from "../../git/conflicts.ts";
-import { assetPaths } from "../../plan/plan.ts";
 import type { Ports } from "../../ports.ts";
+import { mirrorAssets } from "../../spec/site/pack_mirror.ts";
+import { assetPaths } from "../../spec/spec.ts";
 import { listNames } from "../../text.ts";
 import type { AgeKey } from "../archive/age_file.ts";
 import { publicMode } from "../asset_inventory.ts";
@@ -22,7 +23,6 @@ import {
   unsealed,
   withContents,
 } from "./secrets_version.ts";
-import { mirrorAssets } from "../../plan/site/pack_mirror.ts";
 
 export interface UnsealRequest extends Pick<Combination, "merges" | "prefer" | "takes"> {
   readonly directory: string;

@@ -1,5 +1,5 @@
 import { UsageError } from "../../errors.ts";
-import type { Operation } from "../../operations/change.ts";
+import type { Operation } from "../../operations/plan.ts";
 import { needs } from "../../workspace/needs.ts";
 import type { CommandContext, Program } from "../cli_context.ts";
 import { drainTimeoutOption, operationCommand } from "../options.ts";

@@ -2,9 +2,9 @@ import { FILE_HEADERS_ONLY, formatPatch, type StructuredPatch } from "diff";
 import { z } from "zod";
 import type { PreviewedFile } from "../../assets/preview_render.ts";
 import { differenceSchema } from "../../cluster/compare/difference.ts";
+import { type ClusterSpec, scriptPath } from "../../spec/spec.ts";
 import { listNames, showHiddenCharacters } from "../../text.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
-import { type ClusterPlan, scriptPath } from "../../plan/plan.ts";
 import { type Printable, safe, safeLines, type SafeText } from "../../safe_text.ts";
 import { ScriptComparer, type ScriptPatch } from "./compare_scripts.ts";
 import { styled } from "./terminal.ts";
@@ -54,7 +54,7 @@ export interface DiffTextOptions {
 }
 
 /** The {@link DiffTextOptions.ownWords} of a cluster. */
-export function wordsOfScripts({ definition, nodes }: ClusterPlan): DiffTextOptions["ownWords"] {
+export function wordsOfScripts({ definition, nodes }: ClusterSpec): DiffTextOptions["ownWords"] {
   return new Map(nodes.map(({ node: { nodeName, privateIP, publicIP } }) => [
     scriptPath(definition, nodeName),
     [nodeName, privateIP, publicIP],

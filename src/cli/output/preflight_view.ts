@@ -1,10 +1,10 @@
-import type { ClusterPlan } from "../../plan/plan.ts";
 import type {
   PreflightReport,
   preflightReportDocument,
   ReportedFinding,
 } from "../../preflight/preflight_report.ts";
 import { safe, safeLines, type SafeText } from "../../safe_text.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import { withDefinition } from "./error_report.ts";
 import { printDocument, styled, type Terminal } from "./terminal.ts";
 import { fillLines, wordsOf, wordsOfHint } from "./wrap_words.ts";
@@ -98,7 +98,7 @@ function plural(word: string, count: number): string {
 /** Prints a report with commands that can be pasted. `definition` is from `clusterArguments`. */
 export function printPreflightReport(
   report: PreflightReport,
-  { plan, definition }: { readonly plan: ClusterPlan; readonly definition: string },
+  { spec, definition }: { readonly spec: ClusterSpec; readonly definition: string },
   terminal: Terminal,
   format: PreflightDetail | "json",
 ): void {
@@ -109,5 +109,5 @@ export function printPreflightReport(
   if (format === "json") {
     const fields = { kind: "PreflightReport", ...report, findings } as const;
     printDocument<typeof preflightReportDocument>(terminal, fields);
-  } else printPreflight({ ...report, findings }, terminal, format, plan.nodes.length);
+  } else printPreflight({ ...report, findings }, terminal, format, spec.nodes.length);
 }

@@ -24,6 +24,7 @@ class Scene {
       {
         ...this.#context(interactive),
         terminal: this.terminal,
+        questions: { areExpected: interactive, explain: () => {} },
         secrets: {
           file: "",
           recipients: [],

@@ -3,7 +3,7 @@ import { writtenDefinitionSchema } from "../../definition/definition_schema.ts";
 import { defaultText, type KeyNotes, notesOf } from "../../definition/keys/key.ts";
 import { textFormat } from "../../definition/text_formats.ts";
 import { canBeEmpty, ignoredKey } from "../../definition/tidy_definition.ts";
-import { releaseCatalog } from "../../plan/release_catalog.ts";
+import { releaseCatalog } from "../../spec/release_catalog.ts";
 import { plainText, withoutLinks } from "./inline_markdown.ts";
 
 export type JsonSchema = z.core.JSONSchema.BaseSchema;

@@ -13,7 +13,7 @@ import { validDefinition } from "../../../tests/support/fakes/valid_definition.t
 import { writtenDefinitionSchema } from "../../definition/definition_schema.ts";
 import { listKeys } from "../../definition/keys/list_keys.ts";
 import { parseDefinition } from "../../definition/parse_definition.ts";
-import { releaseCatalog } from "../../plan/release_catalog.ts";
+import { releaseCatalog } from "../../spec/release_catalog.ts";
 import { definitionJsonSchema, type JsonSchema } from "./definition_json_schema.ts";
 
 /** Keywords that are not part of JSON Schema, but that editors support. */

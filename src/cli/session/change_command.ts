@@ -1,6 +1,6 @@
-import type { Operation } from "../../operations/change.ts";
+import type { Operation } from "../../operations/plan.ts";
 import type { CommandContext } from "../cli_context.ts";
-import type { ChangeOptions } from "./run_change.ts";
+import type { PlanOptions } from "./run_plan.ts";
 
 /**
  * The action of a command that changes machines. Its code is loaded only now, so that other commands start quickly.
@@ -9,10 +9,10 @@ import type { ChangeOptions } from "./run_change.ts";
  */
 export async function runOperation(
   path: string,
-  command: { optsWithGlobals(): ChangeOptions },
+  command: { optsWithGlobals(): PlanOptions },
   context: CommandContext,
   operation: () => Promise<Operation>,
 ): Promise<void> {
-  const [{ runChange }, requested] = await Promise.all([import("./run_change.ts"), operation()]);
-  context.setExitCode(await runChange(path, requested, command.optsWithGlobals(), context));
+  const [{ runPlan }, requested] = await Promise.all([import("./run_plan.ts"), operation()]);
+  context.setExitCode(await runPlan(path, requested, command.optsWithGlobals(), context));
 }

@@ -2,7 +2,7 @@ import { readAcceptedKeys } from "../../assets/accepted_keys.ts";
 import { compareWithAssets, keyMismatchError } from "../../cluster/compare_keys.ts";
 import type { LoadedCluster } from "../../cluster/live_cluster.ts";
 import type { AssetsError } from "../../errors.ts";
-import type { Operation } from "../../operations/change.ts";
+import type { Operation } from "../../operations/plan.ts";
 import type { NodeGreeting } from "../../runs/launcher.ts";
 import { safeLines } from "../../safe_text.ts";
 import type { CommandContext } from "../cli_context.ts";
@@ -22,17 +22,17 @@ type SharedKeyCheck = ClusterFlags & Pick<Operation, "installsKeys"> & { readonl
  */
 export async function checkSharedKeys(
   nodes: ReadonlyMap<string, { readonly greeting: Pick<NodeGreeting, "sharedKeys"> }>,
-  { plan, assets: { directory } }: Pick<LoadedCluster, "plan" | "assets">,
+  { spec, assets: { directory } }: Pick<LoadedCluster, "spec" | "assets">,
   check: SharedKeyCheck,
   context: CommandContext,
 ): Promise<AssetsError | undefined> {
-  const reported = plan.definition.masters
+  const reported = spec.definition.masters
     .map(({ nodeName }) => [nodeName, nodes.get(nodeName)?.greeting.sharedKeys ?? ""] as const);
-  const keys = await readAcceptedKeys({ plan, directory, ports: context.ports });
+  const keys = await readAcceptedKeys({ spec, directory, ports: context.ports });
   const mismatches = compareWithAssets(keys, new Map(reported));
   const error = keyMismatchError(
     mismatches,
-    plan.definition.recipients,
+    spec.definition.recipients,
   );
   if (error !== undefined) reportOldFiles(error, check, context);
   return error;

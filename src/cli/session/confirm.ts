@@ -1,7 +1,7 @@
 import { assertClusterName } from "../../cluster/preconditions.ts";
+import type { Confirmation } from "../../operations/plan.ts";
 import { quote, quoteAll } from "../../text.ts";
 import { InterruptedError, UsageError } from "../../errors.ts";
-import type { Confirmation } from "../../operations/change.ts";
 import type { Prompter } from "../../ports.ts";
 import type { CommandContext } from "../cli_context.ts";
 
@@ -65,11 +65,11 @@ export interface ConfirmFlags {
 }
 
 /**
- * Gets the user's consent to a change. Only a job, where nobody expects a question, starts without an answer.
+ * Gets the user's consent to a plan. Only a job, where nobody expects a question, starts without an answer.
  * @returns whether a person has answered a plain question
  * @throws InterruptedError when the answer is no; UsageError when an option has to replace a question
  */
-export async function confirmChange(
+export async function confirmPlan(
   confirmation: Confirmation,
   clusterName: string,
   { yes, confirm, lost }: ConfirmFlags,

@@ -25,11 +25,11 @@ export async function connectMasters(
   options: ReadOptions,
   context: CommandContext,
 ): Promise<MasterConnections> {
-  const { masters } = cluster.plan.definition;
+  const { masters } = cluster.spec.definition;
   await using resources = new AsyncDisposableStack();
-  const access = resources.use(await reachNodes(cluster.plan, masters, options, context));
+  const access = resources.use(await reachNodes(cluster.spec, masters, options, context));
   const { nodes, failures } = resources.use(await connectNodes(masters, access));
-  assertClusterExists(cluster.plan.definition, cluster.assets.clusterRecord, nodes);
+  assertClusterExists(cluster.spec.definition, cluster.assets.clusterRecord, nodes);
   await findNodesOfOtherClusters(nodes, cluster);
   const keyMismatch = await checkSharedKeys(nodes, cluster, { ...options, path }, context);
   const connected = masters.flatMap(({ nodeName }) => nodes.get(nodeName) ?? []);

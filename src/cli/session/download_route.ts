@@ -1,5 +1,5 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { publicMirrors } from "../../plan/sources/original_mirrors.ts";
+import { publicMirrors } from "../../spec/sources/original_mirrors.ts";
 import type { CommandContext } from "../cli_context.ts";
 
 /** The option of commands that download on this computer. */

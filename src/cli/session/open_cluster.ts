@@ -6,13 +6,13 @@ import {
   namesOf,
   type NodeDefinition,
 } from "../../definition/cluster_definition.ts";
-import type { Operation } from "../../operations/change.ts";
+import type { Operation } from "../../operations/plan.ts";
 import { assertNoNewerMaster } from "../../runs/newer_nodes.ts";
 import { ScriptRuns, type ScriptRunsOptions } from "../../runs/script_runs.ts";
 import type { CommandContext } from "../cli_context.ts";
 import type { OperationOptions } from "../options.ts";
-import type { ChangeView } from "../progress/change_view.ts";
 import type { InterruptHandler } from "../progress/interrupt_handler.ts";
+import type { PlanView } from "../progress/plan_view.ts";
 import { checkSharedKeys, reportOldFiles } from "./check_shared_keys.ts";
 import { packFile } from "../../workspace/inputs/pack_file.ts";
 import type { PrepareLogin } from "./prepare_login.ts";
@@ -33,7 +33,7 @@ export interface ClusterLogin {
   readonly options: OperationOptions & { readonly allowOldSecrets?: true | undefined };
   readonly scripts: RunnableScripts;
   readonly logins: PrepareLogin;
-  readonly view: ChangeView;
+  readonly view: PlanView;
   readonly interrupts: InterruptHandler;
   /** Gets everything that has to be closed. */
   readonly resources: AsyncDisposableStack;
@@ -44,17 +44,17 @@ export interface ClusterLogin {
  * @throws ConnectionError when logging in cannot be prepared; AssetsError when a node belongs to another cluster
  */
 export async function openCluster(
-  loaded: Pick<LiveCluster, "plan" | "assets" | "pendingFiles">,
+  loaded: Pick<LiveCluster, "spec" | "assets" | "pendingFiles">,
   nodes: readonly NodeDefinition[],
   login: ClusterLogin,
   context: CommandContext,
 ): Promise<LiveCluster> {
   const { path, operation, options, view, interrupts } = login;
-  const { definition } = loaded.plan;
+  const { definition } = loaded.spec;
   const userSecrets = await secretsFor(operation, definition, path, context);
   // It is closed last, because it has the connections to jump hosts.
   const access = login.resources.use(
-    await reachNodes(loaded.plan, [...definition.masters, ...nodes], options, context, {
+    await reachNodes(loaded.spec, [...definition.masters, ...nodes], options, context, {
       assets: loaded.assets,
       logins: login.logins,
     }),
@@ -108,13 +108,13 @@ async function secretsFor(
 
 /** @param own the connected nodes of this cluster @throws if the files are old, and the operation would install them */
 async function checkForOldFiles(
-  loaded: Pick<LiveCluster, "plan" | "assets">,
+  loaded: Pick<LiveCluster, "spec" | "assets">,
   own: ScriptRuns["nodes"],
   { secretGuard }: ScriptRuns,
   { path, options, operation: { installsKeys = false, rescues = false } }: ClusterLogin,
   context: CommandContext,
 ): Promise<void> {
-  if (installsKeys) assertNoNewerMaster(loaded.plan.definition, own);
+  if (installsKeys) assertNoNewerMaster(loaded.spec.definition, own);
   const check = { ...options, installsKeys, path };
   if (await checkSharedKeys(own, loaded, check, context) !== undefined) return;
   const error = await secretGuard.checkMasters();
@@ -123,7 +123,7 @@ async function checkForOldFiles(
 }
 
 async function openRuns(
-  cluster: Pick<ScriptRunsOptions, "plan" | "assets" | "nodes" | "userSecrets">,
+  cluster: Pick<ScriptRunsOptions, "spec" | "assets" | "nodes" | "userSecrets">,
   access: ConnectOptions,
   { options, scripts, view, interrupts, resources }: ClusterLogin,
   { ports, startedBy }: CommandContext,

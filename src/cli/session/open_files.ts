@@ -53,11 +53,11 @@ export async function openAssets(
 /** For a command that works before the installation, but whose result is of little use without a cluster. */
 export function warnWithoutRecord(
   path: string,
-  { plan, assets }: Pick<LoadedCluster, "plan" | "assets">,
+  { spec, assets }: Pick<LoadedCluster, "spec" | "assets">,
   { json, quiet, assetsDir }: Pick<OpenFlags, "json" | "quiet" | "assetsDir">,
   terminal: Terminal,
 ): void {
   if (assets.clusterRecord !== undefined || json || quiet) return;
-  const { message } = noRecordError(plan.definition);
+  const { message } = noRecordError(spec.definition);
   printWarning({ message, hint: installHint }, terminal, clusterArguments(path, assetsDir));
 }

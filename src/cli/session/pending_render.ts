@@ -6,7 +6,7 @@ import { checkAssets, OutdatedAssetsError } from "../../assets/check_assets.ts";
 import type { PreviewedFile } from "../../assets/preview_render.ts";
 import { keepSecrets } from "../../assets/render_assets.ts";
 import { changedAssetsError } from "../../operations/carry_out.ts";
-import { assetPaths } from "../../plan/plan.ts";
+import { assetPaths } from "../../spec/spec.ts";
 import type { CommandContext } from "../cli_context.ts";
 import { readDefinitionText } from "../../workspace/load_definition.ts";
 import { openAssets, type OpenedAssets } from "./open_files.ts";
@@ -75,10 +75,10 @@ async function renderInMemory(
   const before = await readState();
   const { workspace, preview, write } = await prepareRender(path, options, context);
   const { changes, report: { warnings }, files } = await preview();
-  const [{ plan }, check] = [workspace, { allowEdited: false }];
+  const [{ spec }, check] = [workspace, { allowEdited: false }];
   const assets = changeableAssets(
-    plan,
-    await checkAssets(plan, assetsDir, { files }, check),
+    spec,
+    await checkAssets(spec, assetsDir, { files }, check),
     ports,
     check,
   );

@@ -2,9 +2,9 @@ import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import type { LoadedCluster } from "../../cluster/live_cluster.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { AssetsError, UsageError } from "../../errors.ts";
-import { type ClusterPlan, sshKeyPath } from "../../plan/plan.ts";
 import { formatAddress, type Ports, type Prompter } from "../../ports.ts";
 import { safe, safeLines } from "../../safe_text.ts";
+import { type ClusterSpec, sshKeyPath } from "../../spec/spec.ts";
 import { BuiltInConnector } from "../../ssh/built_in_connector.ts";
 import type { PresentedKey } from "../../ssh/host_key_approval.ts";
 import { LoginKeys } from "../../ssh/login_keys.ts";
@@ -31,7 +31,7 @@ export type LoginOptions = LoginFlags & {
 };
 
 /** A cluster that may have no assets yet. */
-type KnownCluster = Pick<LoadedCluster, "plan"> & {
+type KnownCluster = Pick<LoadedCluster, "spec"> & {
   readonly assets: Pick<UnverifiedAssets, "clusterRecord" | "read"> | undefined;
 };
 
@@ -59,12 +59,12 @@ export async function shareLogins(
   const warn = (message: string): void => context.terminal.err(safe`warning: ${message}\n`);
   const loginKeys = new LoginKeys({ ...ports, home, warn, keyOptional: passwords.canLogIn });
   const keyQuestions = new KeyQuestions(ports, home);
-  return async ({ plan, assets }, nodes) => {
+  return async ({ spec, assets }, nodes) => {
     const common = {
       ports,
       home,
       assetsDirectory: options.assetsDir,
-      clusterKey: (node: NodeDefinition) => clusterKey(plan, assets, node),
+      clusterKey: (node: NodeDefinition) => clusterKey(spec, assets, node),
       acceptNewHostKeys: options.acceptNewHostKeys ?? false,
       passwords,
       keyQuestions,
@@ -73,7 +73,7 @@ export async function shareLogins(
     const loginKey = await findLoginKeys(nodes, options, context);
     context.atEnd(
       "chosen keys",
-      () => printChosenKeys(plan.definition, keyQuestions, home, options, context),
+      () => printChosenKeys(spec.definition, keyQuestions, home, options, context),
     );
     if (options.sshTransport === "openssh") {
       return await OpenSshConnector.prepare(nodes, { ...common, loginKey });
@@ -88,7 +88,7 @@ export async function shareLogins(
       environment: context.environment,
       concurrency: options.concurrency,
       toleratesUnknownHosts: options.toleratesUnknownHosts,
-      sharesHostKeys: plan.definition.recipients.length > 0 && context.secrets.isStrict &&
+      sharesHostKeys: spec.definition.recipients.length > 0 && context.secrets.isStrict &&
         !options.dryRun,
       approveHostKeys: (unknown) => approveHostKeys(unknown, ports.prompter),
       warn,
@@ -132,7 +132,7 @@ export async function approveHostKeys(
  * @returns undefined before the installation, and in a clone without private keys
  */
 export async function clusterKey(
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   assets: Pick<UnverifiedAssets, "clusterRecord" | "read"> | undefined,
   { nodeName }: NodeDefinition,
 ): Promise<string | undefined> {

@@ -4,8 +4,8 @@ import { previewRender, type RenderPreview } from "../../assets/preview_render.t
 import { renderAssets, type RenderOptions, type RenderReport } from "../../assets/render_assets.ts";
 import { assetScripts } from "../../assets/scripts/asset_scripts.ts";
 import { readSeenChanges, writeSeenChanges } from "../../assets/seen_changes.ts";
-import { assetPaths } from "../../plan/plan.ts";
 import { safe } from "../../safe_text.ts";
+import { assetPaths } from "../../spec/spec.ts";
 import { writeApprovals } from "../../workspace/inputs/approved_files.ts";
 import { needs } from "../../workspace/needs.ts";
 import type { Workspace } from "../../workspace/open.ts";
@@ -36,15 +36,15 @@ export async function prepareRender(
   const { ports } = context;
   const { assetsDir, overwriteSecrets, allowOutsideFiles = false, json, quiet } = flags;
   const workspace = await openFiles(path, flags, context, needs.render);
-  const { plan, definition } = workspace;
+  const { spec, definition } = workspace;
   const outsideFiles = await confirmOutsideFiles(workspace, allowOutsideFiles, context);
-  const renderScript = await assetScripts(plan, ports.files);
+  const renderScript = await assetScripts(spec, ports.files);
   return {
     workspace,
-    preview: () => previewRender(plan, renderScript, assetsDir, ports),
+    preview: () => previewRender(spec, renderScript, assetsDir, ports),
     write: async (options) => {
       const seen = await readSeenChanges(ports.files, assetsDir);
-      const report = await renderAssets(plan, renderScript, assetsDir, ports, options);
+      const report = await renderAssets(spec, renderScript, assetsDir, ports, options);
       await writeApprovals(ports.files, assetsDir, outsideFiles);
       // The assets that were just replaced may have come from a colleague, whose change this copy has therefore seen.
       const isInstalled = await ports.files.stat(join(assetsDir, assetPaths.cluster)) !== undefined;

@@ -1,12 +1,12 @@
 import type { RunnableScripts } from "../../assets/scripts/runnable_scripts.ts";
 import { PreconditionError } from "../../errors.ts";
 import type { JsonDocument } from "../../json_document.ts";
-import { allScripts, type Change, type Stage } from "../../operations/change.ts";
-import type { CheckedChange } from "../../operations/check_work.ts";
+import type { CheckedPlan } from "../../operations/check_work.ts";
+import { allScripts, type Plan, type Stage } from "../../operations/plan.ts";
 import { describeOperations } from "../../operations/planned_scripts.ts";
-import { assetPaths, type ClusterPlan } from "../../plan/plan.ts";
 import type { NodeGreeting } from "../../runs/launcher.ts";
 import { safe, safeLines, type SafeText } from "../../safe_text.ts";
+import { assetPaths, type ClusterSpec } from "../../spec/spec.ts";
 import type { OperationOptions } from "../options.ts";
 import { assetDifferences, diffText, wordsOfScripts } from "../output/diff_view.ts";
 import { withDefinition } from "../output/error_report.ts";
@@ -20,10 +20,10 @@ import { linesIf } from "../../text.ts";
 import type { CommandContext } from "../cli_context.ts";
 import type { PreflightReport } from "../../preflight/preflight_report.ts";
 
-/** A change, and what comes with it on this machine. */
+/** A plan, and what comes with it on this machine. */
 export interface ShownPlan {
-  readonly change: CheckedChange;
-  readonly plan: ClusterPlan;
+  readonly plan: CheckedPlan;
+  readonly spec: ClusterSpec;
   /** From `clusterArguments`. */
   readonly definition: string;
   readonly render: PendingRender | undefined;
@@ -33,7 +33,7 @@ export interface ShownPlan {
 }
 
 /**
- * Prints what a change will do, and the results of its preflight checks.
+ * Prints what a plan will do, and the results of its preflight checks.
  * @throws PreconditionError if these have failed
  */
 export function printPlan(
@@ -42,7 +42,7 @@ export function printPlan(
   { terminal, questions }: CommandContext,
 ): void {
   const { json, quiet, verbose, dryRun } = options;
-  const { document, stages, preflight, confirmation, failedLogins } = shown.change;
+  const { document, stages, preflight, confirmation, failedLogins } = shown.plan;
   // Without a question, there is nothing to approve.
   if (confirmation.kind === "none" && !dryRun) return;
   const scripts = allScripts(stages);
@@ -77,14 +77,14 @@ function assertPassed(preflight: PreflightReport): void {
 }
 
 function planText(shown: ShownPlan, listsAll: boolean, terminal: Terminal): SafeText {
-  const { change, plan, definition, outsideFiles } = shown;
+  const { plan, spec, definition, outsideFiles } = shown;
   return safe`${renderText(shown, listsAll, terminal)}${
     safeLines([
-      ...describeChange(change, plan.definition.clusterName, listsAll),
-      ...withDefinition(failedLoginLines(change.failedLogins), definition),
+      ...describeStages(plan, spec.definition.clusterName, listsAll),
+      ...withDefinition(failedLoginLines(plan.failedLogins), definition),
       ...scriptLines(shown),
       ...lastChangeLines(shown),
-      ...withDefinition(change.hints ?? [], definition),
+      ...withDefinition(plan.hints ?? [], definition),
       ...outsideFiles.map(({ line }) => `not in the definition's directory: ${line}`),
     ])
   }`;
@@ -114,22 +114,22 @@ function loginFields({ node, error: { failure, message }, isLeftOut }: FailedLog
 }
 
 /** Someone who sees a colleague's name here can ask for newer files, before the plan undoes that colleague's work. */
-function lastChangeLines({ change, lastChange }: ShownPlan): string[] {
-  if (lastChange === null || change.stages.length === 0) return [];
+function lastChangeLines({ plan, lastChange }: ShownPlan): string[] {
+  if (lastChange === null || plan.stages.length === 0) return [];
   const { startedBy, startedAt } = lastChange;
   const time = `on ${startedAt.slice(0, 10)} at ${startedAt.slice(11, 16)} UTC`;
   return [`The last change of this cluster was made by ${startedBy}, ${time}.`];
 }
 
-function scriptLines({ change, scripts }: ShownPlan): string[] {
-  const lines = describeOperations(allScripts(change.stages));
+function scriptLines({ plan, scripts }: ShownPlan): string[] {
+  const lines = describeOperations(allScripts(plan.stages));
   const place = scripts.operationsDirectory ?? "the binary of hakube";
   return lines.length === 0 ? [] : [`These scripts in ${place} can run as root:`, ...lines];
 }
 
-/** Lists the stages of a change in the order in which they run. */
-export function describeChange(
-  { heading, stages, notes = [] }: Pick<Change, "heading" | "stages" | "notes">,
+/** Lists the stages of a plan in the order in which they run. */
+function describeStages(
+  { heading, stages, notes = [] }: Pick<Plan, "heading" | "stages" | "notes">,
   clusterName: string,
   listsAll = false,
 ): string[] {
@@ -152,12 +152,12 @@ export function describeChange(
 /** A new hakube changes thousands of lines, which would push the plan off the screen. */
 const maxDiffLines = 200;
 
-function renderText({ render, plan }: ShownPlan, listsAll: boolean, { color }: Terminal): SafeText {
+function renderText({ render, spec }: ShownPlan, listsAll: boolean, { color }: Terminal): SafeText {
   if (render === undefined) return safe``;
   const files = assetDifferences(render.changes.filter(({ path }) => path !== assetPaths.manifest));
   const warnings = safeLines(render.warnings.map((warning) => `warning: ${warning}`));
   if (files.length === 0) return warnings;
-  const options = { color, each: false, ownWords: wordsOfScripts(plan) };
+  const options = { color, each: false, ownWords: wordsOfScripts(spec) };
   const full = diffText(files, options);
   const isShort = listsAll || `${full}`.split("\n").length <= maxDiffLines;
   const list = files.map(({ path, text }) => `${path}: ${text}`);

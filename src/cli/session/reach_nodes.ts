@@ -6,10 +6,10 @@ import { observeNodes } from "../../cluster/observe.ts";
 import { mapLimit } from "../../concurrency.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { HakubeError } from "../../errors.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
 import type { Ports, SshConnection } from "../../ports.ts";
 import { ConnectedNode, connectNodes, type ConnectOptions } from "../../runs/connect_nodes.ts";
 import { type LauncherSession, runnerFromEnvironment } from "../../runs/launcher.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import type { NodeConnector } from "../../ssh/node_connector.ts";
 import type { CommandContext } from "../cli_context.ts";
 import type { ClusterFlags, LoginFlags } from "../options.ts";
@@ -39,18 +39,18 @@ export interface OpenedLogin {
  * is being edited.
  */
 export async function reachNodes(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   nodes: readonly NodeDefinition[],
   { concurrency = 50, ...options }: ReadOptions,
   context: CommandContext,
   opened?: OpenedLogin,
 ): Promise<ReachedNodes> {
-  const { assets, logins } = opened ?? await openLogin(plan, { ...options, concurrency }, context);
+  const { assets, logins } = opened ?? await openLogin(spec, { ...options, concurrency }, context);
   const connectors = new Map<string, NodeConnector>();
   const shared = new AsyncDisposableStack();
   const add = async (more: readonly NodeDefinition[]): Promise<NodeDefinition[]> => {
     const added = [...new Set(more)].filter(({ nodeName }) => !connectors.has(nodeName));
-    const connector = shared.use(await logins({ plan, assets }, added));
+    const connector = shared.use(await logins({ spec, assets }, added));
     for (const { nodeName } of added) connectors.set(nodeName, connector);
     return added;
   };
@@ -74,12 +74,12 @@ export async function reachNodes(
 }
 
 async function openLogin(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   options: ReadOptions & LoginOptions,
   context: CommandContext,
 ): Promise<OpenedLogin> {
-  const assets = await readAssetsUnverified(plan, options.assetsDir, context.ports.files);
-  if (assets !== undefined) await noteBuiltInPrograms(plan, assets, options, context);
+  const assets = await readAssetsUnverified(spec, options.assetsDir, context.ports.files);
+  if (assets !== undefined) await noteBuiltInPrograms(spec, assets, options, context);
   return { assets, logins: await shareLogins(options, context) };
 }
 
@@ -88,7 +88,7 @@ async function openLogin(
  * @throws NoClusterError
  */
 export async function assertReachedCluster(
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   nodes: readonly NodeDefinition[],
   access: ReachedNodes,
 ): Promise<void> {
@@ -103,7 +103,7 @@ export async function assertReachedCluster(
  * @param readMore uses the same login
  */
 export async function observeReached<Readers extends FactReaders>(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   nodes: readonly NodeDefinition[],
   readers: Readers,
   { connect, concurrency }: ReachedNodes,
@@ -111,7 +111,7 @@ export async function observeReached<Readers extends FactReaders>(
   readMore?: (node: NodeDefinition, connection: SshConnection) => Promise<void>,
 ): Promise<Observation<Readers>> {
   return await observeNodes({
-    plan,
+    spec,
     nodes,
     concurrency,
     clock,

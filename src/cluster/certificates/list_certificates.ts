@@ -5,8 +5,8 @@
 import { z } from "zod";
 import type { CheckedAssets } from "../../assets/check_assets.ts";
 import { certificateDetails, daysUntil } from "../../assets/pki/certificate_details.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
-import { type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
+import { type ClusterSpec, getNodeSpec } from "../../spec/spec.ts";
 import type { Answers } from "../facts/facts.ts";
 
 export const certificateSchema = z.object({
@@ -32,11 +32,11 @@ export type ListedCertificate = Readonly<z.infer<typeof certificateSchema>>;
 
 /** Lists the certificates of the assets, CAs first. */
 export async function listAssetCertificates(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   assets: Pick<CheckedAssets, "read">,
   now: Date,
 ): Promise<ListedCertificate[]> {
-  return await Promise.all([...assetCertificateUses(plan)].map(async ([path, use]) => {
+  return await Promise.all([...assetCertificateUses(spec)].map(async ([path, use]) => {
     const pem = new TextDecoder().decode(await assets.read(path));
     return describeCertificate({ node: undefined, path, pem }, use, now);
   }));
@@ -135,15 +135,15 @@ export function nodeCertificateUse(path: string): CertificateUse {
 }
 
 /** Returns the use of every certificate in the assets, by its path there. */
-export function assetCertificateUses(plan: ClusterPlan): Map<string, CertificateUse> {
+export function assetCertificateUses(spec: ClusterSpec): Map<string, CertificateUse> {
   const names = { etcd: "etcd", kubernetes: "Kubernetes", "front-proxy": "front proxy" };
   const uses = new Map<string, CertificateUse>(
-    plan.cas.map(({ certificatePath, name }) => [certificatePath, caUse(names[name])]),
+    spec.cas.map(({ certificatePath, name }) => [certificatePath, caUse(names[name])]),
   );
-  for (const { nodeName } of plan.definition.masters) {
-    for (const { source, installAs } of getNodePlan(plan, nodeName).secrets) {
+  for (const { nodeName } of spec.definition.masters) {
+    for (const { source, installAs } of getNodeSpec(spec, nodeName).secrets) {
       if (source.kind !== "asset" || installAs === undefined) continue;
-      if (!plan.certificates.some(({ certificatePath }) => certificatePath === source.path)) {
+      if (!spec.certificates.some(({ certificatePath }) => certificatePath === source.path)) {
         continue;
       }
       const { purpose } = nodeCertificateUse(installAs.path);

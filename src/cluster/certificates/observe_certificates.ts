@@ -10,14 +10,14 @@ import {
 
 /** Lists the certificates in the assets and on the connected nodes. */
 export async function observeCertificates(cluster: LiveCluster): Promise<ListedCertificate[]> {
-  const { plan, assets, ports } = cluster;
+  const { spec, assets, ports } = cluster;
   const now = ports.clock.now();
   const found = await observe(cluster, { answers: answersTo("nodes", "certificates") });
   return [
-    ...await listAssetCertificates(plan, assets, now),
-    ...listNodeCertificates(namesOf(plan.definition.masters), found, now),
+    ...await listAssetCertificates(spec, assets, now),
+    ...listNodeCertificates(namesOf(spec.definition.masters), found, now),
     // Without their CAs: with a false one, a compromised worker could prevent every renewal.
-    ...listNodeCertificates(namesOf(plan.definition.workers), found, now)
+    ...listNodeCertificates(namesOf(spec.definition.workers), found, now)
       .filter(({ renewal }) => renewal === "renew"),
   ];
 }

@@ -1,5 +1,5 @@
 import { type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
-import { leafValidityHours } from "../../plan/plan_certificates.ts";
+import { leafValidityHours } from "../../spec/certificate_specs.ts";
 import type { ListedCertificate } from "./list_certificates.ts";
 
 /** What needs new certificates. */

@@ -5,9 +5,9 @@
 
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import { givenTaints } from "../../assets/recorded_taints.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
 import type { UserSecrets } from "../../runs/bundle.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import { knownOr } from "../observation.ts";
 import { nodesWithOldMasters } from "../old_masters.ts";
 import type { ObservedState } from "../facts/facts.ts";
@@ -26,7 +26,7 @@ import { keepInherited } from "../../earlier/cluster/keep_inherited.ts";
  * @param assets without them, files are not compared
  */
 export async function compareCluster(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   observed: ObservedState,
   assets: Pick<UnverifiedAssets, "read" | "manifest" | "clusterRecord"> | undefined,
   userSecrets: UserSecrets,
@@ -35,23 +35,23 @@ export async function compareCluster(
     [...observed.nodes].filter(([, { files }]) => files.has(nodePaths.kubeletKubeconfig)),
   );
   const onNodes: Difference[] = [];
-  for (const nodePlan of plan.nodes) {
-    const found = nodes.get(nodePlan.node.nodeName);
+  for (const nodeSpec of spec.nodes) {
+    const found = nodes.get(nodeSpec.node.nodeName);
     if (found !== undefined) {
-      onNodes.push(...await compareNode(plan, nodePlan, found, assets, userSecrets));
+      onNodes.push(...await compareNode(spec, nodeSpec, found, assets, userSecrets));
     }
   }
   const inherited = assets?.clusterRecord?.inherited;
   const differences = [
-    ...compareSettings(plan, { ...observed, nodes }, assets?.clusterRecord ?? {}),
-    ...compareNetwork(plan.definition, knownOr(observed.network, undefined)),
+    ...compareSettings(spec, { ...observed, nodes }, assets?.clusterRecord ?? {}),
+    ...compareNetwork(spec.definition, knownOr(observed.network, undefined)),
     ...compareTaints(
-      plan.definition,
+      spec.definition,
       knownOr(observed.kubernetesNodes, []),
       givenTaints(assets?.clusterRecord?.taints, inherited),
     ),
-    ...compareDns(plan, observed),
-    ...compareKnownMasters(plan, observed),
+    ...compareDns(spec, observed),
+    ...compareKnownMasters(spec, observed),
     ...knownOr(observed.kubernetesNodes, [])
       .filter(({ name }) => observed.nodes.has(name) && !nodes.has(name))
       .map(({ name }): Difference => ({
@@ -60,15 +60,15 @@ export async function compareCluster(
         message: `${nodePaths.kubeletKubeconfig} is missing, so it has to join again`,
         repair: "install",
       })),
-    ...compareFirewalls(plan.definition, observed.nodes, assets?.clusterRecord),
+    ...compareFirewalls(spec.definition, observed.nodes, assets?.clusterRecord),
     ...onNodes,
     ...uncomparedSecrets(userSecrets),
   ];
-  return keepInherited(differences, { plan, observed, assets, inherited });
+  return keepInherited(differences, { spec, observed, assets, inherited });
 }
 
 /** Finds load balancers on nodes that do not know all masters of the cluster, or know former ones. */
-function compareKnownMasters({ definition }: ClusterPlan, observed: ObservedState): Difference[] {
+function compareKnownMasters({ definition }: ClusterSpec, observed: ObservedState): Difference[] {
   const nodes = knownOr(observed.kubernetesNodes, []);
   const joined = definition.masters.filter(({ nodeName }) =>
     nodes.some(({ name }) => name === nodeName)

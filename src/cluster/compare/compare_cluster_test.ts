@@ -6,8 +6,8 @@ import { resolvedDefinition } from "../../../tests/support/samples/resolved_defi
 import { clusterSettings } from "../../assets/cluster_settings.ts";
 import { sha256 } from "../../assets/digest.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
-import { planCluster } from "../../plan/plan_cluster.ts";
+import { clusterSpec } from "../../spec/cluster_spec.ts";
+import { type ClusterSpec, getNodeSpec } from "../../spec/spec.ts";
 import { absent, knownOr, parsed } from "../observation.ts";
 import type { ObservedState } from "../facts/facts.ts";
 import { parseNodeInEffect } from "../facts/node_in_effect.ts";
@@ -18,26 +18,26 @@ import { compareSecrets } from "./compare_files.ts";
 import { compareSettings } from "./compare_settings.ts";
 import { describeDifference, inSettings } from "./difference.ts";
 
-function planWith(overrides: Partial<ClusterDefinition> = {}): ClusterPlan {
-  return planCluster(resolvedDefinition(overrides));
+function specWith(overrides: Partial<ClusterDefinition> = {}): ClusterSpec {
+  return clusterSpec(resolvedDefinition(overrides));
 }
 
-function observe(plan: ClusterPlan, change: object = {}): ObservedState {
+function observe(spec: ClusterSpec, change: object = {}): ObservedState {
   return {
-    kubernetesNodes: observedMasters(plan).kubernetesNodes,
-    nodes: new Map(plan.nodes.map(({ node: { nodeName, role } }) => {
-      const answer = inEffectAnswer(nodeName, { installed: plan, script: "" });
+    kubernetesNodes: observedMasters(spec).kubernetesNodes,
+    nodes: new Map(spec.nodes.map(({ node: { nodeName, role } }) => {
+      const answer = inEffectAnswer(nodeName, { installed: spec, script: "" });
       return [nodeName, parseNodeInEffect(role === "master" ? { ...answer, ...change } : answer)];
     })),
     failures: new Map(),
-    stored: parsed(parseStoredState(storedAnswer(plan))),
+    stored: parsed(parseStoredState(storedAnswer(spec))),
     network: absent,
   };
 }
 
-function observeFirstRelease(plan: ClusterPlan, flags: Record<string, string> = {}): ObservedState {
+function observeFirstRelease(spec: ClusterSpec, flags: Record<string, string> = {}): ObservedState {
   const { cluster, kubelet, kubeProxy, ...own } = firstReleaseAnswer(flags);
-  const observed = observe(plan, { ...own, kubelet, running: "" });
+  const observed = observe(spec, { ...own, kubelet, running: "" });
   const stored = parsed({
     ...knownOr(observed.stored, undefined) ?? assert.fail(),
     cluster,
@@ -49,22 +49,22 @@ function observeFirstRelease(plan: ClusterPlan, flags: Record<string, string> = 
 }
 
 async function findingsOfFirstRelease(overrides: Partial<ClusterDefinition> = {}) {
-  const plan = planWith(overrides);
+  const spec = specWith(overrides);
   return checkDifferences(
-    await compareCluster(plan, observeFirstRelease(plan), undefined, { credentials: new Map() }),
+    await compareCluster(spec, observeFirstRelease(spec), undefined, { credentials: new Map() }),
   );
 }
 
-function withArguments(flags: Record<string, string>): ClusterPlan {
+function withArguments(flags: Record<string, string>): ClusterSpec {
   const extraArgs = Object.entries(flags).map(([name, value]) => ({ name, value }));
   const clusterConfiguration = { apiServer: { extraArgs } };
-  return planWith({ kubeadm: { ...resolvedDefinition().kubeadm, clusterConfiguration } });
+  return specWith({ kubeadm: { ...resolvedDefinition().kubeadm, clusterConfiguration } });
 }
 
-/** What a person has set. @param applied the plans that the record in the assets knows */
-function handSet(observed: ObservedState, plan: ClusterPlan, ...applied: ClusterPlan[]): string[] {
+/** What a person has set. @param applied the specs that the record in the assets knows */
+function handSet(observed: ObservedState, spec: ClusterSpec, ...applied: ClusterSpec[]): string[] {
   const record = { unfinished: applied.map(clusterSettings) };
-  return inSettings(compareSettings(plan, observed, record))
+  return inSettings(compareSettings(spec, observed, record))
     .filter(({ node = "m0", isManual, isEdit }) => node === "m0" && (isManual || isEdit))
     .map(({ message }) => message.split(" in ")[0] ?? "");
 }
@@ -92,8 +92,8 @@ Deno.test("compareSettings() finds settings that were only added to a manifest",
 });
 
 Deno.test("compareSettings() tells a change in a ConfigMap from what hakube has stored before", () => {
-  const plain = planWith();
-  const changed = planWith({
+  const plain = specWith();
+  const changed = specWith({
     kubeadm: {
       ...withArguments({ "event-ttl": "3h" }).definition.kubeadm,
       kubeletConfiguration: { maxPods: 250, registryPullQPS: 0 },
@@ -108,8 +108,8 @@ Deno.test("compareSettings() tells a change in a ConfigMap from what hakube has 
 });
 
 Deno.test("compareSettings() knows the arguments that hakube has added before", () => {
-  const plain = planWith();
-  const single = planWith({ masters: plain.definition.masters.slice(0, 1), audit: false });
+  const plain = specWith();
+  const single = specWith({ masters: plain.definition.masters.slice(0, 1), audit: false });
   assert.deepEqual(handSet(observe(plain), single, single, plain), []);
   assert.deepEqual(handSet(observeFirstRelease(plain), plain), []);
   assert.deepEqual(handSet(observeFirstRelease(plain, { "anonymous-auth": "false" }), plain), []);
@@ -131,20 +131,20 @@ Deno.test("compareCluster() leaves a setting of the user a problem", async () =>
 });
 
 Deno.test("compareCluster() finds load balancers on nodes with an old list of masters", async () => {
-  const old = async (plan: ClusterPlan, from: string | RegExp, to: string) => {
-    const { kubernetesNodes } = observedMasters(plan, (answer) => ({
+  const old = async (spec: ClusterSpec, from: string | RegExp, to: string) => {
+    const { kubernetesNodes } = observedMasters(spec, (answer) => ({
       ...answer,
       cluster: { ...answer.cluster, nodes: answer.cluster.nodes.replaceAll(from, to) },
     }));
     const differences = await compareCluster(
-      plan,
-      { ...observe(plan), kubernetesNodes },
+      spec,
+      { ...observe(spec), kubernetesNodes },
       undefined,
       { credentials: new Map() },
     );
     return differences.map(({ node, rule }) => `${node} ${rule}`);
   };
-  const local = planWith({ loadBalancer: { type: "local" } });
+  const local = specWith({ loadBalancer: { type: "local" } });
   assert.deepEqual(await old(local, "", ""), []);
   assert.deepEqual(await old(local, /("w1".*10\.88\.0\.11),10\.88\.0\.12/gm, "$1"), [
     "w1 old-masters",
@@ -156,7 +156,7 @@ Deno.test("compareCluster() finds load balancers on nodes with an old list of ma
   assert.deepEqual(await old(local, /^.*"name":"m2".*|,10\.88\.0\.12(?=")/gm, ""), []);
   // With keepalived, workers have no load balancer.
   const loadBalancer = { type: "keepalived", interface: undefined, virtualRouterId: 51 } as const;
-  assert.deepEqual(await old(planWith({ loadBalancer }), /"hakube\/masters"/g, '"other"'), [
+  assert.deepEqual(await old(specWith({ loadBalancer }), /"hakube\/masters"/g, '"other"'), [
     "m0 old-masters",
     "m1 old-masters",
     "m2 old-masters",
@@ -164,15 +164,15 @@ Deno.test("compareCluster() finds load balancers on nodes with an old list of ma
 });
 
 Deno.test("compareSecrets() finds a changed key, but not the newer key of a renewed certificate", async () => {
-  const plan = planWith();
+  const spec = specWith();
   const pair = "/etc/etcd/pki/peer";
   const assets = {
     read: (path: string) => Promise.resolve(new TextEncoder().encode(path.slice(-8))),
   };
   const compare = async (certificate: string, key: string) => {
     const secrets = new Map([[`${pair}.crt`, sha256(certificate)], [`${pair}.key`, sha256(key)]]);
-    const found = parseNodeInEffect(inEffectAnswer("m0", { installed: plan, script: "", secrets }));
-    const differences = await compareSecrets(getNodePlan(plan, "m0"), found, `${pair}.key`, assets);
+    const found = parseNodeInEffect(inEffectAnswer("m0", { installed: spec, script: "", secrets }));
+    const differences = await compareSecrets(getNodeSpec(spec, "m0"), found, `${pair}.key`, assets);
     return differences.map(describeDifference);
   };
   assert.deepEqual(await compare("peer.pem", "-key.pem"), []);

@@ -35,12 +35,12 @@ const program = "controlPlane";
 
 /** Compares the API servers, controller managers and schedulers, and what the cluster stores for new masters. */
 export function compareControlPlanes(comparison: Comparison): SettingDifference[] {
-  const { plan, observed, wanted } = comparison;
+  const { spec, observed, wanted } = comparison;
   const document = parseYaml(knownOr(observed.stored, undefined)?.cluster ?? "");
   const stored = isObject(document) ? document as ClusterSettings : undefined;
   return [
     ...(observed.stored.kind !== "known" ? [] : compareStored(stored, comparison)),
-    ...plan.definition.masters.flatMap(({ nodeName }) => {
+    ...spec.definition.masters.flatMap(({ nodeName }) => {
       const found = observed.nodes.get(nodeName)?.controlPlane;
       if (found === undefined) return [];
       return [
@@ -53,9 +53,9 @@ export function compareControlPlanes(comparison: Comparison): SettingDifference[
 }
 
 /** Finds the masters on which kubeadm could not compare. It cannot without its ConfigMap or a manifest, which is reported. */
-export function uncheckedManifests({ plan, observed }: Comparison): Difference[] {
-  if (!knownOr(observed.stored, undefined)?.cluster || hasPatches(plan)) return [];
-  return plan.definition.masters.flatMap(({ nodeName }) => {
+export function uncheckedManifests({ spec, observed }: Comparison): Difference[] {
+  if (!knownOr(observed.stored, undefined)?.cluster || hasPatches(spec)) return [];
+  return spec.definition.masters.flatMap(({ nodeName }) => {
     const found = observed.nodes.get(nodeName)?.controlPlane;
     if (found?.manifests !== "") return [];
     const programs = Object.keys(parseControlPlaneFlags(found.controlPlane));
@@ -73,13 +73,13 @@ function compareStored(
   stored: ClusterSettings | undefined,
   comparison: Comparison,
 ): SettingDifference[] {
-  const { plan, wanted } = comparison;
+  const { spec, wanted } = comparison;
   const place = inConfigMap(program);
   if (stored === undefined) return [lacking(`the settings${place} are missing`)];
   const flags = configuredFlags(stored);
   const present = controlPlaneSettings(stored);
   return [
-    ...changedFlags(flags, comparison).map((change) => wrongValue(program, plan, place, change)),
+    ...changedFlags(flags, comparison).map((change) => wrongValue(program, spec, place, change)),
     ...controlPlaneSettings(wanted)
       .filter((setting) => !setting.startsWith("--") && !present.includes(setting))
       .map((setting) => lacking(`${setting} is missing${place}`)),
@@ -93,12 +93,12 @@ function compareMaster(
   stored: ClusterSettings,
   comparison: Comparison,
 ): SettingDifference[] {
-  const { plan } = comparison;
+  const { spec } = comparison;
   const written = parseControlPlaneFlags(found.controlPlane);
   const missing = controlPlanePrograms.filter((one) => written[one] === undefined)
     .map((one) => lacking(`its manifest of ${programNames[one]} is missing or damaged`));
   const own = (one: SettingDifference): SettingDifference => ({ ...one, isOwn: true });
-  if (hasPatches(plan)) return missing.map(own);
+  if (hasPatches(spec)) return missing.map(own);
   const common = changedFlags(configuredFlags(stored), comparison);
   // A program can run with other flags than its manifest has, for example from a copy of that file.
   const changes = [parseRunningFlags(found.running), written]
@@ -110,7 +110,7 @@ function compareMaster(
     ...new Map(changes.toReversed().map((change) => [change.name, change])).values()
       .map((change) => {
         const inCluster = common.find(({ name }) => name === change.name);
-        const difference = wrongValue(program, plan, "", change, inCluster === undefined);
+        const difference = wrongValue(program, spec, "", change, inCluster === undefined);
         const isShared = inCluster !== undefined &&
           (difference.isNote || inCluster.from === change.from);
         return { ...difference, isOwn: !isShared, isEdit: isHandSet(change, removed, comparison) };
@@ -140,12 +140,12 @@ function isHandSet(
 function replacedLines(
   { manifests, controlPlane }: NodeInEffect["controlPlane"],
   nodeName: string,
-  { plan, observed }: Comparison,
+  { spec, observed }: Comparison,
 ): SettingDifference[] {
   // An upgrade replaces the manifests one by one, and the kubelet last.
   const kubelet = knownOr(observed.kubernetesNodes, []).find(({ name }) => name === nodeName)
     ?.version;
-  if (hasPatches(plan) || !controlPlane.includes(`kube-apiserver:v${kubelet}\n`)) return [];
+  if (hasPatches(spec) || !controlPlane.includes(`kube-apiserver:v${kubelet}\n`)) return [];
   const added = changedLines(manifests, "+");
   return ["image: ", "path: "].filter((key) => added.some((line) => line.startsWith(key)))
     .flatMap((key) => changedLines(manifests, "-").filter((line) => line.startsWith(key)))
@@ -157,8 +157,8 @@ function replacedLines(
 }
 
 /** The flags of the definition that have other values. */
-function changedFlags(flags: ControlPlaneFlags, { plan, wanted }: Comparison): SettingChange[] {
-  return settingChanges({ settings: withFlagsOf([flags], wanted) }, plan);
+function changedFlags(flags: ControlPlaneFlags, { spec, wanted }: Comparison): SettingChange[] {
+  return settingChanges({ settings: withFlagsOf([flags], wanted) }, spec);
 }
 
 /** The settings that the definition does not have. Another value for one of its flags does not count. */

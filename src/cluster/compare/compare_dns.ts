@@ -1,6 +1,6 @@
 import { valueAt } from "../../definition/json_path.ts";
-import { coreDNSPatch } from "../../plan/core_dns.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
+import { coreDNSPatch } from "../../spec/core_dns.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import type { KubernetesNode } from "../facts/cluster_state.ts";
 import type { ObservedState } from "../facts/facts.ts";
 import { knownOr } from "../observation.ts";
@@ -8,7 +8,7 @@ import type { Difference } from "./difference.ts";
 
 /** Finds out whether the loss of one node would stop CoreDNS. The steps for the whole cluster repair that. */
 export function compareDns(
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   { stored, kubernetesNodes }: ObservedState,
 ): Difference[] {
   const { dnsPod, dnsHosts = [] } = knownOr(stored, undefined) ?? {};

@@ -1,6 +1,6 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { type EtcdSettings, etcdSettings, formatSize } from "../../definition/keys/etcd_keys.ts";
-import { parseEtcdEnvironment } from "../../plan/etcd_environment.ts";
+import { parseEtcdEnvironment } from "../../spec/etcd_environment.ts";
 import type { NodeInEffect } from "../facts/node_in_effect.ts";
 import type { Difference } from "./difference.ts";
 

@@ -1,9 +1,9 @@
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import { sha256 } from "../../assets/digest.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
-import { listOf } from "../../plan/steps/node_steps.ts";
-import type { NodePlan, PlannedSecret } from "../../plan/plan.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
+import type { NodeSpec, SecretSpec } from "../../spec/spec.ts";
+import { listOf } from "../../spec/steps/node_steps.ts";
 import type { NodeFile, NodeInEffect } from "../facts/node_in_effect.ts";
 import type { Difference } from "./difference.ts";
 
@@ -13,16 +13,16 @@ const unevenSteps: readonly string[] = ["upgrade", "network", "cloud", "kubelet"
 /** Compares the files that a boot script has written. @param script its text */
 export function compareFiles(
   definition: ClusterDefinition,
-  nodePlan: NodePlan,
+  nodeSpec: NodeSpec,
   found: NodeInEffect,
   script: string,
 ): Difference[] {
-  // The plan comes from the current definition and hakube. The script may be older.
-  const planned = nodePlan.files.filter(({ step, path, content }) =>
+  // The spec comes from the current definition and hakube. The script may be older.
+  const wanted = nodeSpec.files.filter(({ step, path, content }) =>
     !unevenSteps.includes(step) && script.includes(path) && script.includes(content)
   );
   return [
-    ...planned.flatMap(({ step, path, mode, content }) =>
+    ...wanted.flatMap(({ step, path, mode, content }) =>
       // The member of etcd has to restart for its files. Only an upgrade does that safely, and only for other content.
       compareFile(path, found.files.get(path), {
         sha256: sha256(content),
@@ -31,7 +31,7 @@ export function compareFiles(
         .map((one): Difference => ({ ...one, isEdit: found.files.has(path) }))
         .map((one): Difference => step === "etcd" ? { ...one, repair: "etcd" } : one)
     ),
-    ...compareServiceScripts(definition, nodePlan, found, script),
+    ...compareServiceScripts(definition, nodeSpec, found, script),
   ];
 }
 
@@ -54,7 +54,7 @@ function compareFile(
 /** The boot script composes the scripts of hakube's services on the node. That of an earlier hakube contains them. */
 function compareServiceScripts(
   definition: ClusterDefinition,
-  { node }: NodePlan,
+  { node }: NodeSpec,
   { files, units, keepalivedSha256, servicesSha256 }: NodeInEffect,
   script: string,
 ): Difference[] {
@@ -83,12 +83,12 @@ function compareServiceScripts(
  * content of a key only counts if the node has the same certificate as the assets.
  */
 export async function compareSecrets(
-  { secrets }: NodePlan,
+  { secrets }: NodeSpec,
   { files }: NodeInEffect,
   script: string,
   assets: Pick<UnverifiedAssets, "read">,
 ): Promise<Difference[]> {
-  const digestOf = async (secret: PlannedSecret | undefined): Promise<string | undefined> => {
+  const digestOf = async (secret: SecretSpec | undefined): Promise<string | undefined> => {
     const bytes = secret?.source.kind === "asset"
       ? await assets.read(secret.source.path)
       : undefined;

@@ -1,7 +1,7 @@
 import { sha256 } from "../../assets/digest.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
-import { hostEntries, type HostEntry, hostSettings } from "../../plan/steps/host_settings.ts";
-import type { NodePlan } from "../../plan/plan.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
+import type { NodeSpec } from "../../spec/spec.ts";
+import { hostEntries, type HostEntry, hostSettings } from "../../spec/steps/host_settings.ts";
 import type { NodeInEffect } from "../facts/node_in_effect.ts";
 import type { Difference } from "./difference.ts";
 
@@ -14,7 +14,7 @@ export function findEntry(
 }
 
 /** Compares the packages, modules, kernel settings and services of `host`. */
-export function compareHost({ node, files }: NodePlan, found: NodeInEffect): Difference[] {
+export function compareHost({ node, files }: NodeSpec, found: NodeInEffect): Difference[] {
   const list = files.find(({ path }) => path === nodePaths.hostList);
   if (list === undefined) return [];
   const rule = "host";
@@ -44,7 +44,7 @@ export function compareHost({ node, files }: NodePlan, found: NodeInEffect): Dif
  * @param script that script, if it is the one in the assets; otherwise empty
  */
 export function compareHostFiles(
-  { files }: NodePlan,
+  { files }: NodeSpec,
   found: NodeInEffect,
   script: string,
 ): Difference[] {

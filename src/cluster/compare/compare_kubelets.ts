@@ -6,9 +6,9 @@ import {
 import { sha256 } from "../../assets/digest.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { isObject } from "../../json.ts";
-import { kubeletPaths, ownKubeletSettings } from "../../plan/kubelet_settings.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
-import type { ClusterPlan, NodePlan } from "../../plan/plan.ts";
+import { kubeletPaths, ownKubeletSettings } from "../../spec/kubelet_settings.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
+import type { ClusterSpec, NodeSpec } from "../../spec/spec.ts";
 import { knownOr } from "../observation.ts";
 import type { NodeInEffect } from "../facts/node_in_effect.ts";
 import { parseYaml } from "../facts/parse_yaml.ts";
@@ -31,16 +31,16 @@ const maxPerNode = 20;
 
 /** Finds kubelets whose settings are neither those of the definition, nor those that the cluster stores. */
 export function compareKubelets(comparison: Comparison): SettingDifference[] {
-  const { plan, observed } = comparison;
-  const { patches } = plan.definition.kubeadm.joinConfiguration;
+  const { spec, observed } = comparison;
+  const { patches } = spec.definition.kubeadm.joinConfiguration;
   const stored = parseYaml(knownOr(observed.stored, undefined)?.kubelet ?? "");
   // Most nodes have the same file.
   const byText = new Map<string, SettingDifference[]>();
-  const onNodes = plan.nodes.flatMap((nodePlan) => {
-    const { nodeName } = nodePlan.node;
+  const onNodes = spec.nodes.flatMap((nodeSpec) => {
+    const { nodeName } = nodeSpec.node;
     const found = observed.nodes.get(nodeName);
     if (found === undefined) return [];
-    const differences = hasPatches(plan) || patches !== undefined
+    const differences = hasPatches(spec) || patches !== undefined
       ? []
       : byText.get(found.kubelet) ?? compareFile(parseYaml(found.kubelet), stored, comparison);
     byText.set(found.kubelet, differences);
@@ -53,7 +53,7 @@ export function compareKubelets(comparison: Comparison): SettingDifference[] {
       kubeletFlag,
       isEdit: true,
     }));
-    const own = compareOwnFiles(plan, nodePlan, found).map((one) => ({ ...one, isOwnFile: true }));
+    const own = compareOwnFiles(spec, nodeSpec, found).map((one) => ({ ...one, isOwnFile: true }));
     return [...differences, ...unread, ...flags, ...own].map((one) => ({
       ...one,
       node: nodeName,
@@ -65,8 +65,8 @@ export function compareKubelets(comparison: Comparison): SettingDifference[] {
 
 /** The settings of single nodes are in files that kubeadm does not know. */
 function compareOwnFiles(
-  { definition }: ClusterPlan,
-  { node, files }: NodePlan,
+  { definition }: ClusterSpec,
+  { node, files }: NodeSpec,
   found: NodeInEffect,
 ): SettingDifference[] {
   const isWrong = (path: string): boolean => {
@@ -105,7 +105,7 @@ function differs(message: string): SettingDifference {
 function compareFile(
   actual: unknown,
   stored: unknown,
-  { plan, wanted }: Comparison,
+  { spec, wanted }: Comparison,
 ): SettingDifference[] {
   if (!isObject(actual) || actual["kind"] === undefined) {
     return [differs(`${nodePaths.kubeletConfiguration} is missing or damaged`)];
@@ -116,7 +116,7 @@ function compareFile(
     ? onlyOnNode(actual, stored, wanted["kubelet"], defined)
     : defined;
   return changes.slice(0, maxPerNode).map((change) =>
-    wrongValue("kubelet", plan, "", { ...change, name: shorten(change.name) }, isObject(stored))
+    wrongValue("kubelet", spec, "", { ...change, name: shorten(change.name) }, isObject(stored))
   );
 }
 
@@ -147,8 +147,8 @@ const otherKeys: Readonly<Record<string, string>> = {
 };
 
 /** Finds the flags in kubeadm's file that take precedence over a setting of the definition, and do not come from it. */
-function overridingFlags(flags: readonly string[], { plan, wanted }: Comparison): string[] {
-  const { initConfiguration, joinConfiguration } = plan.definition.kubeadm;
+function overridingFlags(flags: readonly string[], { spec, wanted }: Comparison): string[] {
+  const { initConfiguration, joinConfiguration } = spec.definition.kubeadm;
   const defined = [initConfiguration, joinConfiguration]
     .flatMap((document) => valueAt(document, ["nodeRegistration", "kubeletExtraArgs"]))
     .map((flag) => valueAt(flag, ["name"]));

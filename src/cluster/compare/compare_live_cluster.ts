@@ -28,13 +28,13 @@ export interface ComparedCluster {
  * @throws if a master does not answer, or if a fact is unreadable although the masters seem to work
  */
 export async function compareLiveCluster(cluster: LiveCluster): Promise<ComparedCluster> {
-  const { plan, assets, runs, userSecrets } = cluster;
+  const { spec, assets, runs, userSecrets } = cluster;
   const seen = await observe(cluster, facts);
   for (const [name, failure] of seen.failures) {
     if (runs.nodes.get(name)?.node.role === "master") throw failure;
     await runs.giveUp(name, failure);
   }
-  const differences = await compareCluster(plan, seen, assets, userSecrets);
+  const differences = await compareCluster(spec, seen, assets, userSecrets);
   // The damage may be in the files with which a master reads the cluster.
   const areAllDamaged = cluster.masters.every(({ node: { nodeName }, greeting }) =>
     greeting.unfinished ||

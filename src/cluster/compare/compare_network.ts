@@ -1,6 +1,6 @@
 import { compareSetting, formatSetting } from "../../assets/compare_setting.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { networkRevision, networkSettings } from "../../plan/network/network_files.ts";
+import { networkRevision, networkSettings } from "../../spec/network/network_files.ts";
 import type { NetworkInEffect } from "../facts/network_in_effect.ts";
 import type { Difference } from "./difference.ts";
 import { shorten } from "./setting_differences.ts";

@@ -1,8 +1,8 @@
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import { sha256 } from "../../assets/digest.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
-import { type ClusterPlan, type NodePlan, scriptPath } from "../../plan/plan.ts";
 import type { UserSecrets } from "../../runs/bundle.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
+import { type ClusterSpec, type NodeSpec, scriptPath } from "../../spec/spec.ts";
 import type { NodeInEffect } from "../facts/node_in_effect.ts";
 import { compareEtcd } from "./compare_etcd.ts";
 import { compareFiles, compareSecrets } from "./compare_files.ts";
@@ -12,34 +12,34 @@ import { compareUserSecrets } from "./compare_user_secrets.ts";
 import type { Difference } from "./difference.ts";
 
 /**
- * Compares the services and files of a node with its plan. Files only count if the node has run the boot script in the
+ * Compares the services and files of a node with its spec. Files only count if the node has run the boot script in the
  * assets. Otherwise they come from another definition or another hakube, and the new script has to run anyway.
  */
 export async function compareNode(
-  plan: ClusterPlan,
-  nodePlan: NodePlan,
+  spec: ClusterSpec,
+  nodeSpec: NodeSpec,
   found: NodeInEffect,
   assets: Pick<UnverifiedAssets, "read"> | undefined,
   userSecrets: UserSecrets,
 ): Promise<Difference[]> {
-  const { definition } = plan;
-  const { nodeName } = nodePlan.node;
+  const { definition } = spec;
+  const { nodeName } = nodeSpec.node;
   const bytes = await assets?.read(scriptPath(definition, nodeName));
   const script = bytes && new TextDecoder().decode(bytes);
   const isCurrent = script !== undefined &&
     sha256(script) === found.files.get(nodePaths.lastScript)?.sha256;
-  const differences = compareServices(definition, nodePlan, found, isCurrent ? script : "");
+  const differences = compareServices(definition, nodeSpec, found, isCurrent ? script : "");
   differences.push(
     ...found.wrongKeys.map(damagedKey),
-    ...compareHost(nodePlan, found),
-    ...compareHostFiles(nodePlan, found, isCurrent ? script : ""),
+    ...compareHost(nodeSpec, found),
+    ...compareHostFiles(nodeSpec, found, isCurrent ? script : ""),
     ...compareEtcd(definition, found),
   );
   if (isCurrent && assets !== undefined) {
     differences.push(
-      ...compareFiles(definition, nodePlan, found, script),
-      ...await compareSecrets(nodePlan, found, script, assets),
-      ...await compareUserSecrets(plan, nodePlan, found, { script, assets, userSecrets }),
+      ...compareFiles(definition, nodeSpec, found, script),
+      ...await compareSecrets(nodeSpec, found, script, assets),
+      ...await compareUserSecrets(spec, nodeSpec, found, { script, assets, userSecrets }),
       ...found.sysctls.map(([key, value]): Difference => ({
         rule: "kernel-setting",
         message: `its kernel setting ${key} was changed to ${value}`,

@@ -1,13 +1,13 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { listOf } from "../../plan/steps/node_steps.ts";
-import type { NodePlan } from "../../plan/plan.ts";
+import type { NodeSpec } from "../../spec/spec.ts";
+import { listOf } from "../../spec/steps/node_steps.ts";
 import type { NodeInEffect } from "../facts/node_in_effect.ts";
 import type { Difference } from "./difference.ts";
 
 /** The systemd units that a node needs, in the order in which they start, and the files that they read when they do. */
-export function plannedUnits(
+export function wantedUnits(
   definition: ClusterDefinition,
-  { node }: NodePlan,
+  { node }: NodeSpec,
   script = "",
 ): Map<string, readonly string[]> {
   // The script of an earlier release may not have all services.
@@ -25,7 +25,7 @@ export function hasMissed({ units, files }: NodeInEffect, unit: string, path: st
 /** @param script the node's last boot script, if it is the one in the assets; otherwise empty */
 export function compareServices(
   definition: ClusterDefinition,
-  nodePlan: NodePlan,
+  nodeSpec: NodeSpec,
   found: NodeInEffect,
   script: string,
 ): Difference[] {
@@ -33,7 +33,7 @@ export function compareServices(
   if (found.units.size === 0) {
     return [{ rule: "service", message: "its services could not be read", repair: "boot-script" }];
   }
-  return [...plannedUnits(definition, nodePlan, script)].flatMap(([unit, paths]): Difference[] => {
+  return [...wantedUnits(definition, nodeSpec, script)].flatMap(([unit, paths]): Difference[] => {
     const name = unit.endsWith(".timer") ? `its timer ${unit}` : `its service ${unit}`;
     const { state, isDisabled } = found.units.get(unit) ?? {};
     if (state === undefined) {

@@ -2,8 +2,8 @@ import { clusterSettings, type RecordedSettings } from "../../assets/cluster_set
 import { compareWritten, formatSetting, isSameSetting } from "../../assets/compare_setting.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { isObject } from "../../json.ts";
-import { needsKubeProxy } from "../../plan/network/network_providers.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
+import { needsKubeProxy } from "../../spec/network/network_providers.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import { knownOr } from "../observation.ts";
 import type { ObservedState } from "../facts/facts.ts";
 import { parseYaml } from "../facts/parse_yaml.ts";
@@ -23,12 +23,12 @@ import {
 
 /** Compares the settings of Kubernetes with the definition: on the nodes, and in kubeadm's ConfigMaps. */
 export function compareSettings(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   observed: ObservedState,
   record: RecordedSettings,
 ): Difference[] {
-  const wanted = clusterSettings(plan);
-  const comparison = { plan, observed, wanted, earlier: earlierSettings(plan, record, observed) };
+  const wanted = clusterSettings(spec);
+  const comparison = { spec, observed, wanted, earlier: earlierSettings(spec, record, observed) };
   return [
     ...compareControlPlanes(comparison),
     ...compareDocument("kubelet", comparison),
@@ -53,12 +53,12 @@ function uncheckedConfigMaps({ stored, network, kubernetesNodes }: ObservedState
 }
 
 function compareKubeProxy(comparison: Comparison): SettingDifference[] {
-  const { plan, observed: { stored } } = comparison;
+  const { spec, observed: { stored } } = comparison;
   if (stored.kind !== "known") return [];
   if (stored.value.runsKubeProxy) {
     return [...compareDocument("kubeProxy", comparison), ...compareKubeProxyPods(stored.value)];
   }
-  if (!needsKubeProxy(plan.definition)) return [];
+  if (!needsKubeProxy(spec.definition)) return [];
   const message = "the DaemonSet kube-proxy is missing, so new Services do not work";
   return [{ ...settingDifference("kubeProxy", message), isEdit: true }];
 }
@@ -66,7 +66,7 @@ function compareKubeProxy(comparison: Comparison): SettingDifference[] {
 /** Compares the KubeletConfiguration or the KubeProxyConfiguration that the cluster stores. */
 function compareDocument(
   program: "kubelet" | "kubeProxy",
-  { plan, observed, wanted, earlier }: Comparison,
+  { spec, observed, wanted, earlier }: Comparison,
 ): SettingDifference[] {
   if (observed.stored.kind !== "known") return [];
   const stored = parseYaml(observed.stored.value[program]);
@@ -75,14 +75,14 @@ function compareDocument(
   const given = earlier.flatMap((one) => compareWritten(program, one[program], wanted[program]));
   return compareWritten(program, stored, wanted[program]).map((change) => {
     const { name, from, to } = change;
-    if (to !== undefined) return wrongValue(program, plan, place, change);
+    if (to !== undefined) return wrongValue(program, spec, place, change);
     const isGiven = given.some((one) => one.name === name && isSameSetting(name, one.from, from));
     const field = `${name.slice(program.length + 1)}=${formatSetting(from)}`;
     return { ...unwanted(program, field, place, !isGiven), setting: name };
   });
 }
 
-function compareAddress({ plan, observed, wanted }: Comparison): SettingDifference[] {
+function compareAddress({ spec, observed, wanted }: Comparison): SettingDifference[] {
   const stored = knownOr(observed.stored, undefined);
   const name = "masterLoadBalancerAddress";
   const found = {
@@ -92,6 +92,6 @@ function compareAddress({ plan, observed, wanted }: Comparison): SettingDifferen
   return (["controlPlane", "kubeProxy"] as const).flatMap((program) => {
     const [from, to] = [found[program], wanted[name]];
     if (typeof from !== "string" || from === to) return [];
-    return [wrongValue(program, plan, inConfigMap(program), { name, from, to })];
+    return [wrongValue(program, spec, inConfigMap(program), { name, from, to })];
   });
 }

@@ -6,7 +6,7 @@ import {
   lastingTaints,
   removalOf,
   taintIdentity,
-} from "../../plan/taints.ts";
+} from "../../spec/taints.ts";
 import type { KubernetesNode } from "../facts/cluster_state.ts";
 import type { Difference } from "./difference.ts";
 

@@ -1,11 +1,11 @@
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import { sha256 } from "../../assets/digest.ts";
 import { withLoginInFallback } from "../../earlier/hosts_toml.ts";
-import type { ClusterPlan, NodePlan, SecretSource } from "../../plan/plan.ts";
-import { loginOf } from "../../plan/site/mirror_access.ts";
-import { mirrorAssets } from "../../plan/site/pack_mirror.ts";
 import { userLoginText, type UserSecrets } from "../../runs/bundle.ts";
 import { mirrorLoginText } from "../../runs/mirror_login.ts";
+import { loginOf } from "../../spec/site/mirror_access.ts";
+import { mirrorAssets } from "../../spec/site/pack_mirror.ts";
+import type { ClusterSpec, NodeSpec, SecretSource } from "../../spec/spec.ts";
 import type { NodeInEffect } from "../facts/node_in_effect.ts";
 import type { Difference } from "./difference.ts";
 
@@ -14,8 +14,8 @@ import type { Difference } from "./difference.ts";
  * @param script the node's last boot script, which is the one in the assets
  */
 export async function compareUserSecrets(
-  plan: ClusterPlan,
-  { secrets }: NodePlan,
+  spec: ClusterSpec,
+  { secrets }: NodeSpec,
   { files }: NodeInEffect,
   { script, assets, userSecrets }: {
     readonly script: string;
@@ -29,7 +29,7 @@ export async function compareUserSecrets(
     const file = installAs && script.includes(installAs.path)
       ? files.get(installAs.path)
       : undefined;
-    const wanted = file && await contentFromUser(plan, source, assets, userSecrets);
+    const wanted = file && await contentFromUser(spec, source, assets, userSecrets);
     if (!wanted || sha256(wanted.content) === file.sha256) continue;
     const isOlderForm = installAs?.path.endsWith("/hosts.toml") &&
       sha256(withLoginInFallback(`${wanted.content}`)) === file.sha256;
@@ -54,7 +54,7 @@ export function uncomparedSecrets({ unusable = [] }: UserSecrets): Difference[] 
 
 /** @returns undefined if the secret comes from no file of the user, or if that file was not read */
 async function contentFromUser(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   source: SecretSource,
   assets: Pick<UnverifiedAssets, "read">,
   { credentials, cloudConfig }: UserSecrets,
@@ -64,11 +64,11 @@ async function contentFromUser(
   }
   if ("credentialsFile" in source) {
     const login = loginOf(source, credentials);
-    return login && { origin: source.credentialsFile, content: userLoginText(plan, source, login) };
+    return login && { origin: source.credentialsFile, content: userLoginText(spec, source, login) };
   }
   if (source.kind !== "pack-login" || source.format !== "containerd") return undefined;
   // One file has the logins of the pack's mirror and of the user's registry behind it.
-  const { mirrors } = plan.definition;
+  const { mirrors } = spec.definition;
   const origin = mirrors.images[source.registry]?.credentialsFile;
   if (origin === undefined || !credentials.has(origin)) return undefined;
   const password = await assets.read(mirrorAssets.password);

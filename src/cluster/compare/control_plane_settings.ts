@@ -4,7 +4,7 @@ import type { ClusterSettings } from "../../assets/cluster_settings.ts";
 import type { JsonObject } from "../../definition/cluster_definition.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { isObject } from "../../json.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import {
   type ControlPlaneFlags,
   controlPlanePrograms,
@@ -12,7 +12,7 @@ import {
 } from "../facts/control_plane_flags.ts";
 
 /** Whether kubeadm changes the manifests with files of the user. Then any flag in them may be intended. */
-export function hasPatches({ definition }: ClusterPlan): boolean {
+export function hasPatches({ definition }: ClusterSpec): boolean {
   return isObject(definition.kubeadm.initConfiguration["patches"]);
 }
 

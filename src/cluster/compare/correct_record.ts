@@ -9,8 +9,8 @@ import { compareWritten } from "../../assets/compare_setting.ts";
 import type { JsonValue } from "../../definition/cluster_definition.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { isObject } from "../../json.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import {
   type ControlPlaneFlags,
   type Flag,
@@ -40,7 +40,7 @@ export function storedDocuments(
  */
 export function correctedSettings(
   record: RecordedSettings,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   answers: Answers,
 ): RecordedSettings | undefined {
   const { cluster, kubelet, kubeProxy } = storedDocuments(answers);
@@ -48,12 +48,12 @@ export function correctedSettings(
   if (!isObject(cluster) || (isComplete(record) && record.unfinished !== undefined)) {
     return undefined;
   }
-  const assumed = { ...clusterSettings(plan), ...firstGiven(answers, plan), ...record.settings };
+  const assumed = { ...clusterSettings(spec), ...firstGiven(answers, spec), ...record.settings };
   const masters = [...answers.values()].map(({ controlPlane }) =>
     parseControlPlaneFlags(controlPlane)
   );
   const found = {
-    ...withFlagsOf(hasPatches(plan) ? [configuredFlags(cluster)] : masters, assumed),
+    ...withFlagsOf(hasPatches(spec) ? [configuredFlags(cluster)] : masters, assumed),
     // In hakube 0.1.0, an empty `extraArgs` removed the flag for the keys.
     ...(lacksKeys(masters) && { encryptionAtRest: false }),
   };
@@ -74,7 +74,7 @@ export function correctedSettings(
 
 const fixedFields = "kubeadm.clusterConfiguration";
 
-function firstGiven(answers: Answers, { definition }: ClusterPlan): ClusterSettings {
+function firstGiven(answers: Answers, { definition }: ClusterSpec): ClusterSettings {
   const { "hooks.cloudProvider": cloud, ...others } = [...answers.values()].map(givenSettings)
     .find((settings) => "apiServer" in settings) ?? {};
   // The flag for a cloud may also be one of the user's own.

@@ -12,11 +12,11 @@ import {
 } from "../../assets/cluster_settings.ts";
 import { isNewDefault } from "../../earlier/defaults.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { planCluster } from "../../plan/plan_cluster.ts";
+import { clusterSpec } from "../../spec/cluster_spec.ts";
 import { correctedSettings } from "./correct_record.ts";
 
-const plan = planCluster(resolvedDefinition());
-const settings = clusterSettings(plan);
+const spec = clusterSpec(resolvedDefinition());
+const settings = clusterSettings(spec);
 const first = new Map([["m0", firstReleaseAnswer()], ["m1", firstReleaseAnswer()]]);
 
 const current = {
@@ -29,14 +29,14 @@ const current = {
   kubeProxy: stringify(settings["kubeProxy"]),
 };
 
-function planWith(kubeadm: Partial<ClusterDefinition["kubeadm"]>) {
-  return planCluster(resolvedDefinition({ kubeadm: { ...plan.definition.kubeadm, ...kubeadm } }));
+function specWith(kubeadm: Partial<ClusterDefinition["kubeadm"]>) {
+  return clusterSpec(resolvedDefinition({ kubeadm: { ...spec.definition.kubeadm, ...kubeadm } }));
 }
 
 for (const [title, record] of [["no", {}], ["wished", { settings }]] as const) {
   Deno.test(`correctedSettings() finds each new default of a first cluster with ${title} recorded settings`, () => {
-    const corrected = correctedSettings(record, plan, first) ?? assert.fail();
-    const changes = settingChanges(corrected, plan);
+    const corrected = correctedSettings(record, spec, first) ?? assert.fail();
+    const changes = settingChanges(corrected, spec);
     assert.deepEqual(changes.map(({ name }) => name.split(".").at(-1)).sort(), [
       "audit-log-compress",
       "audit-log-maxbackup",
@@ -52,16 +52,16 @@ for (const [title, record] of [["no", {}], ["wished", { settings }]] as const) {
       "tls-cipher-suites",
       "tlsCipherSuites",
     ]);
-    assert.deepEqual(changes.filter((change) => !isNewDefault(change, plan)), []);
+    assert.deepEqual(changes.filter((change) => !isNewDefault(change, spec)), []);
   });
 }
 
 Deno.test("isNewDefault() is false for a value that the user wrote, or that a person set", () => {
   const name = "kubelet.podPidsLimit";
-  const own = planWith({ kubeletConfiguration: { podPidsLimit: 100 } });
-  assert.equal(isNewDefault({ name, from: undefined }, plan), true);
+  const own = specWith({ kubeletConfiguration: { podPidsLimit: 100 } });
+  assert.equal(isNewDefault({ name, from: undefined }, spec), true);
   assert.equal(isNewDefault({ name, from: undefined }, own), false);
-  assert.equal(isNewDefault({ name, from: 100 }, plan), false);
+  assert.equal(isNewDefault({ name, from: 100 }, spec), false);
 });
 
 Deno.test("correctedSettings() leaves a record that is right, or that no master can check", () => {
@@ -74,27 +74,27 @@ Deno.test("correctedSettings() leaves a record that is right, or that no master 
     kubeProxy: "",
   };
   const answers = new Map([["m0", current], ["new", silent]]);
-  assert.equal(correctedSettings({ settings }, plan, answers), undefined);
-  assert.equal(correctedSettings({}, plan, new Map([["m0", silent]])), undefined);
-  assert.equal(correctedSettings({ settings, unfinished: [settings] }, plan, first), undefined);
+  assert.equal(correctedSettings({ settings }, spec, answers), undefined);
+  assert.equal(correctedSettings({}, spec, new Map([["m0", silent]])), undefined);
+  assert.equal(correctedSettings({ settings, unfinished: [settings] }, spec, first), undefined);
 });
 
 Deno.test("correctedSettings() finds one master that lacks the flags, unless the user has patches", () => {
   const { controlPlane } = firstReleaseAnswer();
   const answers = new Map([["m0", current], ["m1", { ...current, controlPlane }]]);
-  const corrected = correctedSettings({ settings }, plan, answers) ?? assert.fail();
-  assert.equal(settingChanges(corrected, plan).length, 9);
-  const patched = planWith({ initConfiguration: { patches: { directory: "/etc/patches" } } });
+  const corrected = correctedSettings({ settings }, spec, answers) ?? assert.fail();
+  assert.equal(settingChanges(corrected, spec).length, 9);
+  const patched = specWith({ initConfiguration: { patches: { directory: "/etc/patches" } } });
   assert.equal(correctedSettings({ settings }, patched, answers), undefined);
 });
 
 Deno.test("correctedSettings() has all nodes checked if nothing was recorded", () => {
-  const corrected = correctedSettings({}, plan, new Map([["m0", current]])) ?? assert.fail();
-  assert.equal(hasOtherSettings(corrected, plan), true);
+  const corrected = correctedSettings({}, spec, new Map([["m0", current]])) ?? assert.fail();
+  assert.equal(hasOtherSettings(corrected, spec), true);
 });
 
 Deno.test("correctedSettings() takes the ranges and the address from the cluster, not from the definition", () => {
-  const other = planCluster(resolvedDefinition({
+  const other = clusterSpec(resolvedDefinition({
     serviceCIDR: "10.112.0.0/12",
     masterLoadBalancerAddress: { host: "10.88.0.8", port: 6443 },
   }));
@@ -108,7 +108,7 @@ Deno.test("correctedSettings() takes the ranges and the address from the cluster
 
 Deno.test("correctedSettings() lists a flag that the first release was given, and the definition lacks", () => {
   const answers = new Map([["m0", firstReleaseAnswer({ "anonymous-auth": "false" })]]);
-  const changes = settingChanges(correctedSettings({}, plan, answers) ?? {}, plan);
+  const changes = settingChanges(correctedSettings({}, spec, answers) ?? {}, spec);
   assert.deepEqual(changes.find(({ name }) => name.endsWith("anonymous-auth")), {
     name: "apiServer.extraArgs.anonymous-auth",
     from: "false",
@@ -117,8 +117,8 @@ Deno.test("correctedSettings() lists a flag that the first release was given, an
 });
 
 Deno.test("correctedSettings() does not take the pod network, the cloud or fixed keys from the definition", () => {
-  const { hooks, kubeadm } = plan.definition;
-  const other = planCluster(resolvedDefinition({
+  const { hooks, kubeadm } = spec.definition;
+  const other = clusterSpec(resolvedDefinition({
     hooks: {
       ...hooks,
       cloudProvider: "external",
@@ -146,11 +146,11 @@ Deno.test("correctedSettings() notices that Secrets are not encrypted, although 
     controlPlane: controlPlaneManifests(bare),
     cluster: stringify(bare),
   };
-  const corrected = correctedSettings({ settings: bare }, plan, new Map([["m0", answer]]));
+  const corrected = correctedSettings({ settings: bare }, spec, new Map([["m0", answer]]));
   assert.equal(corrected?.settings?.["encryptionAtRest"], false);
 });
 
 Deno.test("correctedSettings() keeps the encryption if only a restored ConfigMap lacks it", () => {
   const restored = { ...current, cluster: stringify({ ...settings, apiServer: {} }) };
-  assert.equal(correctedSettings({ settings }, plan, new Map([["m0", restored]])), undefined);
+  assert.equal(correctedSettings({ settings }, spec, new Map([["m0", restored]])), undefined);
 });

@@ -6,14 +6,14 @@ import {
 import type { JsonObject } from "../../definition/cluster_definition.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { isObject } from "../../json.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import type { ObservedState } from "../facts/facts.ts";
 import { parseYaml } from "../facts/parse_yaml.ts";
 import type { StateAnswer } from "../facts/state_protocol.ts";
 
 /** All settings that hakube has given to nodes before. If the cluster has one of them, no person has added it. */
 export function earlierSettings(
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   record: RecordedSettings,
   observed: ObservedState,
 ): ClusterSettings[] {

@@ -1,13 +1,13 @@
 import type { ClusterSettings } from "../../assets/cluster_settings.ts";
 import { formatSetting, type SettingChange } from "../../assets/compare_setting.ts";
 import { isNewDefault } from "../../earlier/defaults.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import type { ObservedState } from "../facts/facts.ts";
 import type { Difference, SettingDifference } from "./difference.ts";
 
 /** What all comparisons of settings need. */
 export interface Comparison {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   readonly observed: ObservedState;
   /** The settings of the definition. */
   readonly wanted: ClusterSettings;
@@ -43,13 +43,13 @@ export function inConfigMap(program: Program): string {
  */
 export function wrongValue(
   program: Program,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   place: string,
   change: SettingChange,
   isStored = false,
 ): SettingDifference {
   const { name, from, to } = change;
-  const isNote = !isStored && isNewDefault(change, plan);
+  const isNote = !isStored && isNewDefault(change, spec);
   return {
     rule: isNote ? newDefaultRule : programs[program].rule,
     message: `${name}${place} has ${shorten(formatSetting(from))} instead of ${formatSetting(to)}`,

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { parseJson, splitApiList } from "../../formats/read_json.ts";
-import { formatTaint } from "../../plan/taints.ts";
+import { formatTaint } from "../../spec/taints.ts";
 
 export interface KubernetesNode {
   readonly name: string;

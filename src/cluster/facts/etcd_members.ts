@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { DeepReadonly } from "../../deep_readonly.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { parseJson } from "../../formats/read_json.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
+import { peerUrl } from "../../spec/etcd_environment.ts";
 import type { StateAnswer } from "./state_protocol.ts";
 
 export const etcdMemberSchema = z.object({

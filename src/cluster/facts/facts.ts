@@ -5,7 +5,7 @@
 
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { apiServerAddress, formatEndpoint } from "../../definition/endpoint.ts";
-import { findNetworkProvider } from "../../plan/network/network_providers.ts";
+import { findNetworkProvider } from "../../spec/network/network_providers.ts";
 import {
   absent,
   type ClusterFactReader,
@@ -31,8 +31,8 @@ import type { StateAnswer, StateRequest } from "./state_protocol.ts";
 import { parseStoredState, type StoredState } from "./stored_state.ts";
 
 /** Asks a master about etcd, itself and the cluster at once. */
-export function askStatus({ ask, plan }: NodeQuestions): Promise<StateAnswer<"status">> {
-  return ask("status", ...apiAddresses(plan.definition));
+export function askStatus({ ask, spec }: NodeQuestions): Promise<StateAnswer<"status">> {
+  return ask("status", ...apiAddresses(spec.definition));
 }
 
 /** The load balancer and all API servers, as `HOST:PORT`. */
@@ -44,8 +44,8 @@ function apiAddresses({ masters, masterLoadBalancerAddress }: ClusterDefinition)
 export const masters: NodeFactReader<MasterState> = {
   from: "masters",
   request: "master",
-  read: async ({ ask, plan }) =>
-    parseMasterState(await ask("master", ...apiAddresses(plan.definition))),
+  read: async ({ ask, spec }) =>
+    parseMasterState(await ask("master", ...apiAddresses(spec.definition))),
   inStatus: ({ master }) => parseMasterState(master),
 };
 
@@ -110,8 +110,8 @@ export const failedWebhooks: ClusterFactReader<readonly string[]> = onlyInStatus
 export const nodes: NodeFactReader<NodeInEffect> = {
   from: "nodes",
   request: "in_effect",
-  async read({ ask, plan, node }) {
-    const paths = observedPaths(plan, node.nodeName);
+  async read({ ask, spec, node }) {
+    const paths = observedPaths(spec, node.nodeName);
     const answer = await ask("in_effect", ...paths);
     return {
       ...parseNodeInEffect(answer),
@@ -146,7 +146,7 @@ export const network: ClusterFactReader<NetworkInEffect> = {
   from: "cluster",
   title: "the pod network",
   request: "stored",
-  async read({ ask, plan: { definition } }) {
+  async read({ ask, spec: { definition } }) {
     const provider = findNetworkProvider(definition);
     if (provider === undefined) return absent;
     const settings = parseStoredState(await ask("stored"))?.network;

@@ -3,8 +3,8 @@ import { z } from "zod";
 import { valueAt } from "../../definition/json_path.ts";
 import { isObject } from "../../json.ts";
 import { parseJson } from "../../formats/read_json.ts";
-import { type NetworkSettings, revisionLabel } from "../../plan/network/network_files.ts";
-import type { NetworkProvider } from "../../plan/network/network_provider.ts";
+import { type NetworkSettings, revisionLabel } from "../../spec/network/network_files.ts";
+import type { NetworkProvider } from "../../spec/network/network_provider.ts";
 
 /** The pod network, as the API server has it. */
 export interface NetworkInEffect {

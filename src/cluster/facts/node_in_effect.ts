@@ -1,9 +1,9 @@
-import { kubeletPaths } from "../../plan/kubelet_settings.ts";
-import { networkProviders } from "../../plan/network/network_providers.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
-import type { HostEntry } from "../../plan/steps/host_settings.ts";
-import { listOf } from "../../plan/steps/node_steps.ts";
-import { type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
+import { kubeletPaths } from "../../spec/kubelet_settings.ts";
+import { networkProviders } from "../../spec/network/network_providers.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
+import { type ClusterSpec, getNodeSpec } from "../../spec/spec.ts";
+import type { HostEntry } from "../../spec/steps/host_settings.ts";
+import { listOf } from "../../spec/steps/node_steps.ts";
 import { certificateEnd, parsePairs } from "./master_state.ts";
 import type { StateAnswer } from "./state_protocol.ts";
 
@@ -67,8 +67,8 @@ export interface NodeFile {
 }
 
 /** The files to ask a node about. They include the CAs and the proxy of an earlier definition. */
-export function observedPaths(plan: ClusterPlan, nodeName: string): string[] {
-  const { node, files, secrets } = getNodePlan(plan, nodeName);
+export function observedPaths(spec: ClusterSpec, nodeName: string): string[] {
+  const { node, files, secrets } = getNodeSpec(spec, nodeName);
   return [
     ...new Set([
       ...files.map(({ path }) => path),
@@ -84,7 +84,7 @@ export function observedPaths(plan: ClusterPlan, nodeName: string): string[] {
       ...(node.role === "master"
         ? networkProviders.map(({ file }) => `${nodePaths.network}/${file}`)
         : []),
-      ...listOf("services", plan.definition, node).flatMap(({ script }) => script?.path ?? []),
+      ...listOf("services", spec.definition, node).flatMap(({ script }) => script?.path ?? []),
       nodePaths.keepalived,
       nodePaths.keepalivedCheck[node.packageManager],
     ]),

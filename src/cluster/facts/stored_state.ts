@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { parseJson } from "../../formats/read_json.ts";
-import { settingsConfigMap } from "../../plan/network/network_files.ts";
+import { settingsConfigMap } from "../../spec/network/network_files.ts";
 import type { StateAnswer } from "./state_protocol.ts";
 
 /** The settings that the cluster stores. The text of a document is empty if its ConfigMap is missing. */

@@ -24,7 +24,7 @@ function historyOf({ masters, assets }: LiveCluster): ChangeHistory {
  * @throws AssetsError if they are old
  */
 export async function assertCurrentFiles(cluster: LiveCluster, path: string): Promise<string[]> {
-  const { plan: { definition }, assets, ports: { files } } = cluster;
+  const { spec: { definition }, assets, ports: { files } } = cluster;
   const history = historyOf(cluster);
   if (history.changes.length === 0 || assets.clusterRecord === undefined) return [];
   const updatedAt = await lastUpdate(files, dirname(path));
@@ -52,9 +52,9 @@ export async function assertCurrentFiles(cluster: LiveCluster, path: string): Pr
  * @param hasStages without them, the masters stay as they are
  */
 export async function rememberChange(cluster: LiveCluster, hasStages: boolean): Promise<void> {
-  const { plan, assets, masters, startedBy, ports: { files, clock } } = cluster;
+  const { spec, assets, masters, startedBy, ports: { files, clock } } = cluster;
   const before = historyOf(cluster);
-  const history = withChange(before, plan.definition, startedBy, clock.now());
+  const history = withChange(before, spec.definition, startedBy, clock.now());
   if (!hasStages && history !== before) return;
   const { clusterId } = history;
   await writeSeenChanges(files, assets.directory, {

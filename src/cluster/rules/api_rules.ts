@@ -19,7 +19,7 @@ function masterRule(
     id,
     reads: { masters },
     blocks,
-    find: ({ masters }, { plan }) => masters.size === 0 ? [] : find(masters, plan.definition),
+    find: ({ masters }, { spec }) => masters.size === 0 ? [] : find(masters, spec.definition),
   });
 }
 
@@ -33,9 +33,9 @@ export const apiRules: readonly Rule[] = [
     allowsUnread: ({ isDown = false }, { kind }) => isDown && kind === "renew",
     hint: "to repair an API server whose files or settings differ: hakube apply DEFINITION; " +
       "to restart only its master: hakube reboot DEFINITION NODE",
-    find({ masters, kubernetesNodes }, { plan }) {
+    find({ masters, kubernetesNodes }, { spec }) {
       const interrupted = knownOr(kubernetesNodes, []).filter((node) => node.isBeingUpgraded);
-      return findSilentApiServers(masters, plan.definition, interrupted.map(({ name }) => name));
+      return findSilentApiServers(masters, spec.definition, interrupted.map(({ name }) => name));
     },
   }),
   masterRule("api-unseen", (masters, definition) =>

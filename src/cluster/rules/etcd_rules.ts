@@ -1,6 +1,6 @@
-import type { ClusterPlan } from "../../plan/plan.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
+import { peerUrl } from "../../spec/etcd_environment.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import { knownOr } from "../observation.ts";
 import { computeQuorum, type Quorum, quorumProblem, quorumViolation } from "../quorum.ts";
 import {
@@ -19,7 +19,7 @@ interface Etcd {
   readonly members: readonly EtcdMember[];
   readonly quorum: Quorum;
   readonly masters: ReadonlyMap<string, MasterState>;
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
 }
 
 /** Declares a rule about the members. It finds nothing if they are unreadable, which `etcd-silent` reports. */
@@ -30,9 +30,9 @@ function memberRule(
   return rule({
     ...declared,
     reads: { etcd, masters },
-    find({ etcd, masters }, { plan }) {
+    find({ etcd, masters }, { spec }) {
       const members = knownOr(etcd, undefined);
-      return members ? find({ members, quorum: computeQuorum(members), masters, plan }) : [];
+      return members ? find({ members, quorum: computeQuorum(members), masters, spec }) : [];
     },
   });
 }
@@ -93,18 +93,18 @@ export const etcdRules: readonly Rule[] = [
     blocks: [],
     find: ({ masters }) => findFullDisks(masters),
   }),
-  memberRule({ id: "etcd-ghost", blocks: ["new-keys", "defrag"] }, ({ members, plan }) => {
-    const urls = plan.definition.masters.map(peerUrl);
+  memberRule({ id: "etcd-ghost", blocks: ["new-keys", "defrag"] }, ({ members, spec }) => {
+    const urls = spec.definition.masters.map(peerUrl);
     return members.filter((member) => !urls.includes(member.peerUrl)).map((member) => // A member that has never started has no name, and no API server that could miss a key.
     ({
-      ...describeGhost(member, plan),
+      ...describeGhost(member, spec),
       blocks: ({ kind }) => kind === "defrag" || member.name !== "",
     }));
   }),
   memberRule(
     { id: "etcd-missing", blocks: ["restart", "stop"] },
-    ({ members, plan }) =>
-      plan.definition.masters
+    ({ members, spec }) =>
+      spec.definition.masters
         .filter((master) => !members.some((member) => member.peerUrl === peerUrl(master)))
         .map(({ nodeName }) => ({ node: nodeName, message: "is not an etcd member" })),
   ),
@@ -145,7 +145,7 @@ export function labelOf({ name, id, peerUrl }: EtcdMember): string {
 
 function describeGhost(
   { name, id, peerUrl, isHealthy }: EtcdMember,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
 ): RuleFinding {
   const subject = `the etcd member "${name || id}" at ${peerUrl}`;
   if (!isHealthy) {
@@ -155,14 +155,14 @@ function describeGhost(
     };
   }
   // A colleague may have added or replaced this master, so no hint may remove it.
-  const hasMoved = plan.definition.masters.some(({ nodeName }) => nodeName === name);
+  const hasMoved = spec.definition.masters.some(({ nodeName }) => nodeName === name);
   const difference = hasMoved ? "has another address for it" : "does not have it";
   return {
     message: `${subject} is healthy, but the definition ${difference}; your files may be old`,
   };
 }
 
-function findNoTolerance({ members, quorum, plan: { definition } }: Etcd): RuleFinding[] {
+function findNoTolerance({ members, quorum, spec: { definition } }: Etcd): RuleFinding[] {
   const { voters, healthy, needed, tolerated, state } = quorum;
   if (state !== "ok" || tolerated > 0) return [];
   const blocks = ({ kind, nodes }: Work): boolean =>

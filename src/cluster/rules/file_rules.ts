@@ -7,8 +7,8 @@ export const fileRules: readonly Rule[] = [
     id: "not-rendered",
     reads: {},
     blocks: [],
-    find: (_, { manifest, plan }) =>
-      findingIf(manifest !== undefined && !isRenderedFrom(manifest, plan.definition), {
+    find: (_, { manifest, spec }) =>
+      findingIf(manifest !== undefined && !isRenderedFrom(manifest, spec.definition), {
         message:
           "the definition has changed since the last render; to see how: hakube diff DEFINITION",
         isNote: true,

@@ -1,6 +1,6 @@
 import { daysUntil, renewalDays } from "../../assets/pki/certificate_details.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
-import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
+import { clusterRenewalDays } from "../../spec/certificate_specs.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import { nodeCertificateUse } from "../certificates/list_certificates.ts";
 import { compareMasters, compareWithAssets, newKeysHint } from "../compare_keys.ts";
 import { masters } from "../facts/facts.ts";
@@ -15,13 +15,13 @@ export const keyRules: readonly Rule[] = [
     id: "certificate",
     reads: { masters },
     blocks: ["restart", "stop"],
-    find: ({ masters }, { plan, now }) =>
+    find: ({ masters }, { spec, now }) =>
       [...Map.groupBy(certificateStatuses(masters, now), ({ node }) => node).values()]
         .flatMap((certificates) => [
           ...certificates.filter(({ daysLeft }) => daysLeft === undefined).map(({ path, node }) => (
             { node, message: `${path} is not a valid certificate`, blocks: () => false }
           )),
-          ...findExpiry(certificates.filter(isRelevant), plan),
+          ...findExpiry(certificates.filter(isRelevant), spec),
         ]),
   }),
   rule({
@@ -42,11 +42,11 @@ export const keyRules: readonly Rule[] = [
     id: "old-assets",
     reads: { masters },
     blocks: [],
-    find: ({ masters }, { keys = [], plan }) =>
+    find: ({ masters }, { keys = [], spec }) =>
       compareWithAssets(keys, sharedKeys(masters)).filter(({ isMinority }) => !isMinority)
         .map(({ key, masters }) => ({
           message: `the assets have another ${key} than ${masters.join(", ")}; ` +
-            newKeysHint(plan.definition.recipients),
+            newKeysHint(spec.definition.recipients),
         })),
   }),
   signingKeyRule,
@@ -93,7 +93,7 @@ export function certificateStatuses(masters: MasterStates, now: Date): Certifica
 const minDays = 30;
 
 /** With fewer days left, a certificate is due. CAs and the kubelet's own do not follow `certificateValidityPeriod`. */
-function dueDays({ path }: CertificateStatus, { definition }: ClusterPlan): number {
+function dueDays({ path }: CertificateStatus, { definition }: ClusterSpec): number {
   return /(ca\.crt|-current\.pem)$/.test(path) ? renewalDays : clusterRenewalDays(definition);
 }
 
@@ -110,8 +110,8 @@ function stopsControlPlane({ path, daysLeft = 0 }: CertificateStatus): boolean {
 }
 
 /** Reports one finding for the certificates of a master, because most of them expire together. */
-function findExpiry(certificates: readonly CertificateStatus[], plan: ClusterPlan): RuleFinding[] {
-  const expiring = certificates.filter((one) => (one.daysLeft ?? 0) < dueDays(one, plan))
+function findExpiry(certificates: readonly CertificateStatus[], spec: ClusterSpec): RuleFinding[] {
+  const expiring = certificates.filter((one) => (one.daysLeft ?? 0) < dueDays(one, spec))
     .toSorted((one, other) => (one.daysLeft ?? 0) - (other.daysLeft ?? 0));
   const [first] = expiring;
   if (first?.daysLeft === undefined) return [];
@@ -121,7 +121,7 @@ function findExpiry(certificates: readonly CertificateStatus[], plan: ClusterPla
     ? ""
     : `, and ${expiring.length - 1} more within ${renewalDays} days`;
   // A third of 90 days is `minDays`.
-  const isUrgent = expiring.some((one) => (one.daysLeft ?? 0) < dueDays(one, plan) / 3);
+  const isUrgent = expiring.some((one) => (one.daysLeft ?? 0) < dueDays(one, spec) / 3);
   const command = path.endsWith("ca.crt") ? "rotate ca" : "certs renew";
   const message = `${path} ${when}${others}; to renew: hakube ${command} DEFINITION`;
   const blocks = ({ nodes }: Work) => nodes.includes(node) && expiring.some(stopsControlPlane);

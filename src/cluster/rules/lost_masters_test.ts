@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { observedMasters } from "../../../tests/support/samples/observed_masters.ts";
 import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { ConnectionError } from "../../errors.ts";
-import { planCluster } from "../../plan/plan_cluster.ts";
+import { clusterSpec } from "../../spec/cluster_spec.ts";
 import type { StateAnswer } from "../facts/state_protocol.ts";
 import { checkCluster } from "../status.ts";
 
 type Answer = StateAnswer<"status">;
 
 const now = new Date("2026-11-28T00:00:00Z");
-const plan = planCluster(resolvedDefinition());
+const spec = clusterSpec(resolvedDefinition());
 const dead = new ConnectionError("unreachable", '"m2" does not answer');
 
 /** Changes the answers of the running masters as if these masters were down. */
@@ -52,7 +52,7 @@ function without(...gone: readonly number[]) {
 }
 
 Deno.test("checkCluster() reports a dead master, and that no other may fail", () => {
-  const status = checkCluster(observedMasters(plan, without(2), dead), { plan, now });
+  const status = checkCluster(observedMasters(spec, without(2), dead), { spec, now });
   assert.deepEqual(status.findings.map(({ rule, node }) => [node, rule]), [
     ["m2", "unreachable"],
     [undefined, "no-tolerance"],
@@ -64,7 +64,7 @@ Deno.test("checkCluster() reports a dead master, and that no other may fail", ()
 });
 
 Deno.test("checkCluster() explains what lost quorum means", () => {
-  const status = checkCluster(observedMasters(plan, without(1, 2), dead), { plan, now });
+  const status = checkCluster(observedMasters(spec, without(1, 2), dead), { spec, now });
   const quorum = status.findings.find(({ rule }) => rule === "etcd-no-quorum");
   assert.match(
     quorum?.message ?? "",
@@ -77,7 +77,7 @@ Deno.test("checkCluster() explains what lost quorum means", () => {
 });
 
 Deno.test("checkCluster() ignores the member list of a master that was left out of a recovered cluster", () => {
-  const observations = observedMasters(plan, (answer, nodeName) => {
+  const observations = observedMasters(spec, (answer, nodeName) => {
     const health = JSON.parse(answer.etcd.health);
     health[0].health = false;
     const { members } = answer.etcd;
@@ -90,7 +90,7 @@ Deno.test("checkCluster() ignores the member list of a master that was left out 
       },
     };
   });
-  const { etcd, masters } = checkCluster(observations, { plan, now });
+  const { etcd, masters } = checkCluster(observations, { spec, now });
   assert.deepEqual(etcd?.members.map(({ name }) => name), ["m1", "m2"]);
   assert.equal(masters[0]?.etcd, "not a member");
 });

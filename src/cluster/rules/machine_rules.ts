@@ -17,8 +17,8 @@ export const machineRules: readonly Rule[] = [
     blocks: ["restart", "new-keys", "stop", "defrag"],
     isLasting: true,
     hint: switchOn,
-    find: ({ failures, etcd }, { plan }) =>
-      namesOf(plan.definition.masters).flatMap((node) => {
+    find: ({ failures, etcd }, { spec }) =>
+      namesOf(spec.definition.masters).flatMap((node) => {
         const message = failures.get(node)?.message;
         if (failures.get(node) instanceof UnansweredError) {
           return [{ node, message: `${message}`, hint: readAgainHint }];
@@ -38,8 +38,8 @@ export const machineRules: readonly Rule[] = [
     reads: {},
     blocks: ["restart", "new-keys"],
     isLasting: true,
-    find: ({ failures }, { plan }) =>
-      namesOf(plan.definition.workers).flatMap((node) => {
+    find: ({ failures }, { spec }) =>
+      namesOf(spec.definition.workers).flatMap((node) => {
         const reason = failures.get(node)?.message;
         const message = `its services and settings are not checked: ${reason}`;
         const isNote = !(failures.get(node) instanceof UnansweredError);
@@ -74,7 +74,7 @@ export const machineRules: readonly Rule[] = [
     id: "example-recipient",
     reads: {},
     blocks: [],
-    find: (_, { plan: { definition: { snapshots, recipients } } }) => [
+    find: (_, { spec: { definition: { snapshots, recipients } } }) => [
       ...findingIf(isExampleRecipient(snapshots?.recipient), {
         message:
           "the backups in S3 are useless, because snapshots.recipient is an example key that you cannot decrypt; " +
@@ -91,9 +91,9 @@ export const machineRules: readonly Rule[] = [
     id: "snapshot-failed",
     reads: { masters },
     blocks: [],
-    find: ({ masters }, { plan }) =>
+    find: ({ masters }, { spec }) =>
       [...masters].flatMap(([node, { snapshots: { error } }]) =>
-        findingIf(plan.definition.snapshots !== undefined && error !== undefined, {
+        findingIf(spec.definition.snapshots !== undefined && error !== undefined, {
           node,
           message: `cannot back up etcd: ${error}`,
         })
@@ -103,9 +103,9 @@ export const machineRules: readonly Rule[] = [
     id: "no-snapshot",
     reads: { masters },
     blocks: [],
-    find: ({ masters }, { plan, now }) =>
+    find: ({ masters }, { spec, now }) =>
       findingIf(
-        plan.definition.snapshots !== undefined && masters.size > 0 &&
+        spec.definition.snapshots !== undefined && masters.size > 0 &&
           newestSnapshot(masters, now) === undefined,
         {
           message: "the definition has snapshots, but there is none in S3; to set them up: " +
@@ -117,8 +117,8 @@ export const machineRules: readonly Rule[] = [
     id: "snapshot-old",
     reads: { masters },
     blocks: [],
-    find({ masters }, { plan, now }) {
-      const every = plan.definition.snapshots?.everySeconds ?? Infinity;
+    find({ masters }, { spec, now }) {
+      const every = spec.definition.snapshots?.everySeconds ?? Infinity;
       const age = newestSnapshot(masters, now)?.ageSeconds ?? 0;
       const hours = (seconds: number) => `${Math.floor(seconds / 3600)} hours`;
       return findingIf(age > every + maxDelaySeconds, {

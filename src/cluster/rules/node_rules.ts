@@ -1,6 +1,6 @@
 import { allNodes, type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
-import { hasJoinedItself } from "../../plan/autoscaling.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
+import { hasJoinedItself } from "../../spec/autoscaling.ts";
 import { knownOr } from "../observation.ts";
 import type { KubernetesNode } from "../facts/cluster_state.ts";
 import { kubernetesNodes, masters } from "../facts/facts.ts";
@@ -14,9 +14,9 @@ function nodeRule(
   return rule({
     ...declared,
     reads: { kubernetesNodes },
-    find: ({ kubernetesNodes }, { plan }) =>
+    find: ({ kubernetesNodes }, { spec }) =>
       knownOr(kubernetesNodes, []).flatMap((node) =>
-        find(node, plan.definition).map((finding) => ({ ...finding, node: node.name }))
+        find(node, spec.definition).map((finding) => ({ ...finding, node: node.name }))
       ),
   });
 }
@@ -50,10 +50,10 @@ export const nodeRules: readonly Rule[] = [
     reads: { kubernetesNodes },
     blocks: ["restart"],
     hint: "to install the missing nodes: hakube apply DEFINITION",
-    find({ kubernetesNodes }, { plan }) {
+    find({ kubernetesNodes }, { spec }) {
       if (kubernetesNodes.kind !== "known") return [];
       const listed = new Set(kubernetesNodes.value.map(({ name }) => name));
-      return namesOf(allNodes(plan.definition)).filter((name) => !listed.has(name))
+      return namesOf(allNodes(spec.definition)).filter((name) => !listed.has(name))
         .map((node) => ({ node, message: "is in the definition, but not in the cluster" }));
     },
   }),
@@ -61,8 +61,8 @@ export const nodeRules: readonly Rule[] = [
     id: "node-extra",
     reads: { kubernetesNodes },
     blocks: ["remove-cas"],
-    find: ({ kubernetesNodes }, { plan }) =>
-      undefinedNodes(plan.definition, knownOr(kubernetesNodes, []))
+    find: ({ kubernetesNodes }, { spec }) =>
+      undefinedNodes(spec.definition, knownOr(kubernetesNodes, []))
         .map(({ name, ready }) => ({
           node: name,
           message: "is in the cluster, but not in the definition",
@@ -99,8 +99,8 @@ export const nodeRules: readonly Rule[] = [
     // Boot scripts repair what the masters need to list the nodes. The data of etcd shows whether a master has moved.
     allowsUnread: ({ isDown = false }, { nodes }, { definition }) =>
       isDown || new Set(nodes).isDisjointFrom(new Set(namesOf(definition.workers))),
-    find: ({ kubernetesNodes }, { plan }) =>
-      findOtherAddresses(plan.definition, knownOr(kubernetesNodes, [])),
+    find: ({ kubernetesNodes }, { spec }) =>
+      findOtherAddresses(spec.definition, knownOr(kubernetesNodes, [])),
   }),
   nodeRule(
     { id: "node-pressure", blocks: [] },

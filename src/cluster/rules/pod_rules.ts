@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { namesOf } from "../../definition/cluster_definition.ts";
-import { findNetworkProvider } from "../../plan/network/network_providers.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
+import { findNetworkProvider } from "../../spec/network/network_providers.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import { absent, type ClusterFactReader, knownOr, parsed } from "../observation.ts";
 import {
   controlPlaneComponents,
@@ -18,8 +18,8 @@ const networkPods: ClusterFactReader<readonly SystemPod[]> = {
   from: "cluster",
   title: "the pods of the pod network",
   request: "network_pods",
-  async read({ askFor, plan }) {
-    const provider = findNetworkProvider(plan.definition);
+  async read({ askFor, spec }) {
+    const provider = findNetworkProvider(spec.definition);
     if (provider === undefined) return absent;
     const answer = await askFor(z.object({ pods: output }), "network_pods", provider.namespace);
     const prefixes = provider.workloads.filter((name) => name.startsWith("daemonset/"))
@@ -56,7 +56,7 @@ interface Pods {
   readonly nodes: readonly KubernetesNode[];
   /** Names of the nodes that are Ready. The state of the pods on other nodes is out of date. */
   readonly ready: ReadonlySet<string>;
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
 }
 
 function podRule(id: string, find: (pods: Pods) => RuleFinding[]): Rule {
@@ -64,10 +64,10 @@ function podRule(id: string, find: (pods: Pods) => RuleFinding[]): Rule {
     id,
     reads: { pods, kubernetesNodes },
     blocks: [],
-    find({ pods, kubernetesNodes }, { plan }) {
+    find({ pods, kubernetesNodes }, { spec }) {
       if (pods.kind !== "known" || kubernetesNodes.kind !== "known") return [];
       const nodes = kubernetesNodes.value;
-      return find({ pods: pods.value, nodes, ready: readyNames(nodes), plan });
+      return find({ pods: pods.value, nodes, ready: readyNames(nodes), spec });
     },
   });
 }
@@ -101,9 +101,9 @@ export const podRules: readonly Rule[] = [
     id: "pod-network-not-ready",
     reads: { networkPods, kubernetesNodes },
     blocks: [],
-    find({ networkPods, kubernetesNodes }, { plan }) {
+    find({ networkPods, kubernetesNodes }, { spec }) {
       const ready = readyNames(knownOr(kubernetesNodes, []));
-      const namespace = findNetworkProvider(plan.definition)?.namespace;
+      const namespace = findNetworkProvider(spec.definition)?.namespace;
       return failingDaemons(knownOr(networkPods, []), ready)
         .map((pod) => ({
           node: pod.nodeName,
@@ -158,8 +158,8 @@ function failingDaemons(pods: readonly SystemPod[], ready: ReadonlySet<string>):
   return pods.filter((pod) => ready.has(pod.nodeName) && !served.has(placeOf(pod)));
 }
 
-function controlPlanePods({ pods, ready, plan }: Pods) {
-  return namesOf(plan.definition.masters).filter((name) => ready.has(name)).flatMap((node) =>
+function controlPlanePods({ pods, ready, spec }: Pods) {
+  return namesOf(spec.definition.masters).filter((name) => ready.has(name)).flatMap((node) =>
     controlPlaneComponents.map((component) => ({
       node,
       component,

@@ -2,9 +2,9 @@ import type { AcceptedKeys } from "../../assets/accepted_keys.ts";
 import type { ClusterRecord } from "../../assets/cluster_record.ts";
 import type { Manifest } from "../../assets/manifest.ts";
 import type { Finding } from "../../finding.ts";
-import type { WorkKind } from "../../plan/operations.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
 import type { EndingKey } from "../../preflight/key_end.ts";
+import type { WorkKind } from "../../spec/scripts.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import type { FactReaders, Observation, Unreadable } from "../observation.ts";
 import type { MirrorStatus } from "../cluster_status.ts";
 
@@ -31,7 +31,7 @@ export interface RuleFinding extends Finding, Partial<Pick<Rule, "id" | "isLasti
 
 /** What rules know besides the observation. `status` also works without assets. */
 export interface Background {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   readonly now: Date;
   readonly keys?: readonly AcceptedKeys[] | undefined;
   readonly record?: Pick<ClusterRecord, "repairs" | "recovery" | "lastUpgrade"> | undefined;
@@ -51,7 +51,7 @@ export interface Rule<Readers extends FactReaders = FactReaders> {
   /** No stage can repair what it finds. So it also refuses a plan that starts with repairs. */
   readonly isLasting?: boolean;
   /** Whether this work may start although a fact of the rule is unreadable. By default, it may not. */
-  readonly allowsUnread?: (fact: Unreadable, work: Work, plan: ClusterPlan) => boolean;
+  readonly allowsUnread?: (fact: Unreadable, work: Work, spec: ClusterSpec) => boolean;
   /** What repairs it, as the hint of a refusal. It is absent if the messages say that. */
   readonly hint?: string;
   find(seen: Observation<Readers>, background: Background): RuleFinding[];

@@ -6,7 +6,7 @@
 
 import { ConnectionError, PreconditionError } from "../../errors.ts";
 import { describeFinding } from "../../finding.ts";
-import type { WorkKind } from "../../plan/operations.ts";
+import type { WorkKind } from "../../spec/scripts.ts";
 import type { FactReaders, Observation } from "../observation.ts";
 import type { StatusFinding } from "../cluster_status.ts";
 import { describeUnreadable, isUnreadable, readAgainHint } from "../required_facts.ts";
@@ -78,13 +78,13 @@ export function findBlocking(seen: Observation, background: Background, work: Wo
   return full.length > 0 ? full : [...found, ...findUnread(seen, background, work)];
 }
 
-function findUnread(seen: Observation, { plan }: Background, work: Work): RuleFinding[] {
+function findUnread(seen: Observation, { spec }: Background, work: Work): RuleFinding[] {
   const facts: Readonly<Record<string, unknown>> = seen;
   const texts = blocking([work.kind]).flatMap(({ reads, allowsUnread }) =>
     Object.keys(reads).flatMap((name) => {
       const fact = facts[name];
       if (fact instanceof Map) return fact.size === 0 ? ["no master has reported its state"] : [];
-      return isUnreadable(fact) && !allowsUnread?.(fact, work, plan)
+      return isUnreadable(fact) && !allowsUnread?.(fact, work, spec)
         ? [describeUnreadable(fact)]
         : [];
     })

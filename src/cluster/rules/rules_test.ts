@@ -4,7 +4,7 @@ import { certificateEnding } from "../../../tests/support/samples/node_certifica
 import { observedMasters } from "../../../tests/support/samples/observed_masters.ts";
 import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { ConnectionError } from "../../errors.ts";
-import { planCluster } from "../../plan/plan_cluster.ts";
+import { clusterSpec } from "../../spec/cluster_spec.ts";
 import { parsed } from "../observation.ts";
 import type { MirrorStatus } from "../cluster_status.ts";
 import type { Background, Work } from "./rule.ts";
@@ -13,7 +13,7 @@ import { lineOf } from "../../../tests/support/samples/api_lists.ts";
 
 /** `tests/slow/states/damaged_states_test.ts` tries whole commands. These tests are about work on only some of the nodes. */
 
-const plan = planCluster(resolvedDefinition());
+const spec = clusterSpec(resolvedDefinition());
 const now = new Date("2026-11-28T00:00:00Z");
 const all = ["m0", "m1", "m2", "w0", "w1"];
 
@@ -25,7 +25,7 @@ function observed(...replacements: readonly Replacement[]) {
     typeof value === "string"
       ? replacements.reduce((text, [from, to]) => text.replace(from, to), value)
       : value;
-  return observedMasters(plan, (answer) => JSON.parse(JSON.stringify(answer, replace)));
+  return observedMasters(spec, (answer) => JSON.parse(JSON.stringify(answer, replace)));
 }
 
 const apiDown = (last: number): Replacement => [`.${last}:6443 200`, `.${last}:6443 000`];
@@ -91,7 +91,7 @@ const restarts: readonly (readonly [string, Replacement[], Omit<Work, "kind">, s
 Deno.test("findBlocking() finds only what endangers this restart", async (t) => {
   for (const [title, replacements, work, expected] of restarts) {
     await t.step(title, () => {
-      const found = findBlocking(observed(...replacements), { plan, now }, {
+      const found = findBlocking(observed(...replacements), { spec, now }, {
         ...work,
         kind: "restart",
       });
@@ -104,7 +104,7 @@ Deno.test("refusalOf() says whether the same command can work later", () => {
   const off = new ConnectionError("unreachable", "no answer");
   const work = { kind: "restart", nodes: all } as const;
   const kindOf = (seen: ReturnType<typeof observed>) =>
-    refusalOf(work, findBlocking(seen, { plan, now }, work), seen, "lab")?.kind;
+    refusalOf(work, findBlocking(seen, { spec, now }, work), seen, "lab")?.kind;
   assert.equal(kindOf({ ...observed(), failures: new Map([["w1", off]]) }), "connection");
   assert.equal(kindOf(observed(notReady("w1"))), "check-failed");
 });
@@ -112,7 +112,7 @@ Deno.test("refusalOf() says whether the same command can work later", () => {
 Deno.test("findBlocking() suggests to remove an unreachable master only if its member is down", () => {
   const failures = new Map([["m2", new ConnectionError("unreachable", "no answer")]]);
   const repairs = (seen: ReturnType<typeof observed>): string =>
-    findBlocking({ ...seen, failures }, { plan, now }, { kind: "restart", nodes: all })
+    findBlocking({ ...seen, failures }, { spec, now }, { kind: "restart", nodes: all })
       .map(({ hint }) => hint).join("\n");
   assert.doesNotMatch(repairs(observed()), /hakube reset/);
   assert.match(repairs(observed(memberDown(12))), /hakube reset DEFINITION m2/);
@@ -126,7 +126,7 @@ Deno.test("findAll() reports a master without any pack as a problem, and one wit
       state: "not uploaded",
       packs,
     }));
-    return findAll(observed(), { plan, now, mirrors }).map(({ severity, rule }) =>
+    return findAll(observed(), { spec, now, mirrors }).map(({ severity, rule }) =>
       `${severity} ${rule}`
     );
   };
@@ -138,14 +138,14 @@ function ruleNames(
   seen: ReturnType<typeof observed>,
   background: Partial<Background> = {},
 ): string[] {
-  return findAll(seen, { plan, now, ...background }).map(({ rule, node = "" }) =>
+  return findAll(seen, { spec, now, ...background }).map(({ rule, node = "" }) =>
     `${rule} ${node}`.trim()
   );
 }
 
 Deno.test("findAll() compares the keys of the masters with each other, and with the assets", () => {
   const withKeys = (digestOf: (name: string) => string) =>
-    observedMasters(plan, (answer, name) => ({
+    observedMasters(spec, (answer, name) => ({
       ...answer,
       master: { ...answer.master, sharedKeys: `encryption:${digestOf(name).repeat(64)} ` },
     }));
@@ -159,14 +159,14 @@ Deno.test("findAll() reports an unfinished restore, and notes newer versions", (
     "unfinished-restore",
   ]);
   const input = { masters: [], masterLoadBalancerAddress: "" };
-  const old = planCluster(resolvedDefinition({ kubernetesVersion: "1.37.0", input }));
-  assert.deepEqual(ruleNames(observedMasters(old), { plan: old }), ["new-versions"]);
+  const old = clusterSpec(resolvedDefinition({ kubernetesVersion: "1.37.0", input }));
+  assert.deepEqual(ruleNames(observedMasters(old), { spec: old }), ["new-versions"]);
   const network = parsed(networkInEffect({ version: "0.1.0" }));
   assert.deepEqual(ruleNames({ ...observed(), network }), ["newer-pod-network"]);
 });
 
 Deno.test("findAll() does not suggest to remove a healthy master that has another address than the definition says", () => {
-  const findings = findAll(observed([/10\.88\.0\.10\b/g, "10.88.0.99"]), { plan, now });
+  const findings = findAll(observed([/10\.88\.0\.10\b/g, "10.88.0.99"]), { spec, now });
   const messages = findings.map(({ rule, message }) => `${rule}: ${message}`).join("\n");
   assert.match(messages, /^etcd-ghost: .*files may be old[^]*^node-address: .*files may be old/m);
   assert.doesNotMatch(messages, /hakube reset/);

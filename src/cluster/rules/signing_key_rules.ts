@@ -27,7 +27,7 @@ export const signingKeyRule: Rule = rule({
       .map((message) => ({ message, isNote: true })),
 });
 
-function describe(key: EndingKey, { plan, now }: Background): string {
+function describe(key: EndingKey, { spec, now }: Background): string {
   const what = `the signing key of the ${key.name}`;
   if (key.isRevoked) return `${what} has been revoked, so no node can be added or upgraded`;
   const condition = key.isCertain
@@ -35,7 +35,7 @@ function describe(key: EndingKey, { plan, now }: Background): string {
     : "unless the repository has an extended copy (hakube could not find out)";
   const end = describeEnd(key.end, now.getTime());
   return `${what} ${end}; ${condition}, no node can be added or upgraded after that; ` +
-    acceptHint(plan.definition, key.fingerprint);
+    acceptHint(spec.definition, key.fingerprint);
 }
 
 /**

@@ -1,21 +1,21 @@
 import assert from "node:assert/strict";
 import { observedMasters } from "../../../tests/support/samples/observed_masters.ts";
 import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
-import { planCluster } from "../../plan/plan_cluster.ts";
+import { clusterSpec } from "../../spec/cluster_spec.ts";
 import { checkCluster } from "../status.ts";
 import type { ClusterStatus } from "../cluster_status.ts";
 
 const s3 = { url: "https://s3", region: "eu", ca: undefined, credentialsFile: "./s3.login" };
 const snapshots = { everySeconds: 6 * 3600, keep: 3, recipient: "age1", s3 };
-const plan = planCluster(resolvedDefinition({ snapshots }));
+const spec = clusterSpec(resolvedDefinition({ snapshots }));
 
 /** @param answers of the masters, by name */
 function status(answers: Readonly<Record<string, string>>): ClusterStatus {
-  const observed = observedMasters(plan, (answer, name) => ({
+  const observed = observedMasters(spec, (answer, name) => ({
     ...answer,
     master: { ...answer.master, snapshots: answers[name] ?? "" },
   }));
-  return checkCluster(observed, { plan, now: new Date("2026-11-28T00:00:00Z") });
+  return checkCluster(observed, { spec, now: new Date("2026-11-28T00:00:00Z") });
 }
 
 function rules({ findings }: ClusterStatus): string[] {

@@ -1,15 +1,15 @@
 import { longTermContainerd } from "../../catalog/kubernetes.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { compareVersions } from "../../definition/version.ts";
-import { hasJoinedItself } from "../../plan/autoscaling.ts";
+import { hasJoinedItself } from "../../spec/autoscaling.ts";
 import {
   allReleases,
   defaultRelease,
   findNetworkProvider,
-} from "../../plan/network/network_providers.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
-import { usesCopiedPackages } from "../../plan/release_catalog.ts";
+} from "../../spec/network/network_providers.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
+import { usesCopiedPackages } from "../../spec/release_catalog.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import { listNames } from "../../text.ts";
 import { knownOr } from "../observation.ts";
 import {
@@ -36,7 +36,7 @@ export const versionRules: readonly Rule[] = [
       );
       const find = (program: Program, running: Running): RuleFinding[] =>
         findOthers(program, running, interrupted, background);
-      return withRemainder(background.plan.definition, [
+      return withRemainder(background.spec.definition, [
         ...find(
           "containerd",
           [...masters].map(([node, { versions }]) => [node, versions.containerd]),
@@ -53,13 +53,13 @@ export const versionRules: readonly Rule[] = [
     id: "new-versions",
     reads: {},
     blocks: [],
-    find: (_, { plan }) => findNewDefaults(plan),
+    find: (_, { spec }) => findNewDefaults(spec),
   }),
   rule({
     id: "newer-pod-network",
     reads: { network, nodes },
     blocks: [],
-    find: (seen, { plan }) => findNewerNetwork(plan.definition, seen),
+    find: (seen, { spec }) => findNewerNetwork(spec.definition, seen),
   }),
 ];
 
@@ -79,7 +79,7 @@ function findOthers(
   program: Program,
   running: Running,
   interrupted: readonly string[],
-  { plan: { definition }, record }: Background,
+  { spec: { definition }, record }: Background,
 ): RuleFinding[] {
   const key = keysOfPrograms[program];
   const defined = definition[key];
@@ -120,7 +120,7 @@ function withRemainder(
 }
 
 /** Notes the default versions of this hakube that the cluster does not have. It keeps its own until the user agrees. */
-function findNewDefaults({ definition, release }: ClusterPlan): RuleFinding[] {
+function findNewDefaults({ definition, release }: ClusterSpec): RuleFinding[] {
   const defaults: readonly [keyof ClusterDefinition & `${string}Version`, string][] = [
     ["kubernetesVersion", release.newestPatch],
     ["etcdVersion", release.etcd],

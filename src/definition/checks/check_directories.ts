@@ -6,7 +6,7 @@ import { quote } from "../../text.ts";
 
 const directoryKeys = ["etcdPKIDir", "sshKeysDir", "scriptsDir"] as const;
 
-/** Other paths in the assets directory (`assetPaths` of the plan). */
+/** Other paths in the assets directory (`assetPaths` of the spec). */
 const reservedPaths = [
   "pki/kubernetes",
   "known_hosts",

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { z } from "zod";
 import { validDefinition } from "../../../tests/support/fakes/valid_definition.ts";
-import { releaseCatalog } from "../../plan/release_catalog.ts";
+import { releaseCatalog } from "../../spec/release_catalog.ts";
 import { object, optional } from "./key.ts";
 import { listKeys } from "./list_keys.ts";
 

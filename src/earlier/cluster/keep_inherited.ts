@@ -3,16 +3,16 @@
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import { clusterSettings } from "../../assets/cluster_settings.ts";
 import { compareSetting } from "../../assets/compare_setting.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
+import { isRemoval } from "../../spec/taints.ts";
 import { isNewDefault } from "../defaults.ts";
 import { type Inherited, inheritedTaints } from "../inherited.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
-import { isRemoval } from "../../plan/taints.ts";
 import type { ObservedState } from "../../cluster/facts/facts.ts";
 import type { Difference, SettingDifference } from "../../cluster/compare/difference.ts";
 import { earlierSettings } from "../../cluster/compare/given_settings.ts";
 
 export interface Origin {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   readonly observed: ObservedState;
   readonly assets: Pick<UnverifiedAssets, "manifest" | "clusterRecord"> | undefined;
   readonly inherited: Inherited | undefined;
@@ -60,14 +60,14 @@ function taintAdvice(taint: string, node: string): string {
 
 /** @returns whether a setting differs because a person has changed the cluster, and not the definition */
 function editedSettings(
-  { plan, observed, assets }: Origin,
+  { spec, observed, assets }: Origin,
 ): (difference: SettingDifference) => boolean {
-  const earlier = earlierSettings(plan, assets?.clusterRecord ?? {}, observed);
-  const changed = Object.entries(clusterSettings(plan)).flatMap(([name, wanted]) => {
+  const earlier = earlierSettings(spec, assets?.clusterRecord ?? {}, observed);
+  const changed = Object.entries(clusterSettings(spec)).flatMap(([name, wanted]) => {
     const known = earlier.filter((settings) => name in settings);
     if (known.length === 0) return [name];
     return known.flatMap((settings) => compareSetting(name, settings[name], wanted))
-      .filter((change) => !isNewDefault(change, plan)).map((change) => change.name);
+      .filter((change) => !isNewDefault(change, spec)).map((change) => change.name);
   });
   const overlap = (one: string, other: string): boolean =>
     `${one}.`.startsWith(`${other}.`) || `${other}.`.startsWith(`${one}.`);

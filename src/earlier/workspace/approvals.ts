@@ -4,7 +4,7 @@ import { readManifest } from "../../assets/manifest.ts";
 import { sealedPaths } from "../../assets/sealed/sealed_paths.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { ifReadable } from "../../git/repository.ts";
-import { assetPaths } from "../../plan/plan.ts";
+import { assetPaths } from "../../spec/spec.ts";
 import { isPipe, type WorkspaceContext } from "../../workspace/context.ts";
 import {
   type InputFile,

@@ -4,8 +4,8 @@ import { formatEndpoint, urlHost } from "../../definition/endpoint.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { isObject } from "../../json.ts";
 import { parseJson } from "../../formats/read_json.ts";
-import { assetPaths, scriptPath } from "../../plan/plan.ts";
 import type { Files } from "../../ports.ts";
+import { assetPaths, scriptPath } from "../../spec/spec.ts";
 
 /**
  * Whose assets a directory has.

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { defaultDefinitionNames } from "../../definition/file_format.ts";
 import { AssetsError, HakubeError } from "../../errors.ts";
-import { assetPaths } from "../../plan/plan.ts";
 import type { Files } from "../../ports.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
+import { assetPaths } from "../../spec/spec.ts";
 import { type AssetsOwner, findAssetsOwner } from "./assets_owner.ts";
 import {
   defaultDirectory,

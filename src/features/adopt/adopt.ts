@@ -24,10 +24,9 @@ import { required } from "../../cluster/required_facts.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { bootScriptStage } from "../../operations/install/boot_script_stage.ts";
-import { containerdConfig } from "../../plan/containerd_config.ts";
-import { ask, type Change, type Operation, type Stage } from "../../operations/change.ts";
 import { type PreflightChoices, quickPreflight } from "../../operations/install/check_machines.ts";
 import { firstSteps } from "../../operations/install/install_plan.ts";
+import { ask, type Operation, type Plan, type Stage } from "../../operations/plan.ts";
 import { scriptsField } from "../../operations/planned_scripts.ts";
 import { renewalStage } from "../../operations/renew/renew.ts";
 import { planPackService } from "../../operations/serve_pack.ts";
@@ -42,6 +41,7 @@ import {
   settingsStage,
 } from "../../operations/settings/settings.ts";
 import { oneByOne } from "../../operations/stage_runs.ts";
+import { containerdConfig } from "../../spec/containerd_config.ts";
 import { assertSupported } from "./import_cluster.ts";
 import { userPatches } from "./review.ts";
 import { reviewAdoption } from "./review_adoption.ts";
@@ -77,14 +77,14 @@ export interface AdoptRequest extends PreflightChoices {
 export function adopt(request: AdoptRequest): Operation {
   return {
     installsKeys: true,
-    prepare: ({ plan }) => allNodes(plan.definition),
+    prepare: ({ spec }) => allNodes(spec.definition),
     plan: (cluster) => planAdoption(cluster, request),
   };
 }
 
-async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promise<Change> {
-  const { plan, assets, ports } = cluster;
-  const { definition } = plan;
+async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promise<Plan> {
+  const { spec, assets, ports } = cluster;
+  const { definition } = spec;
   const nodes = allNodes(definition);
   const { notes: found, ...inEffect } = await assertAdoptable(cluster);
   const { observed } = inEffect;
@@ -98,7 +98,7 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
     clusterName: definition.clusterName,
     masters: namesOf(definition.masters),
     nodes: namesOf(nodes),
-    settings: describeChanges(settings, plan),
+    settings: describeChanges(settings, spec),
     definition: request.definition,
     notes,
   };
@@ -112,7 +112,7 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
       ...uploads,
       etcdStage(document.masters),
       await bootScriptStage(cluster, nodes, { title }),
-      ...(hasOtherSettings(settings, plan)
+      ...(hasOtherSettings(settings, spec)
         ? [settingsStage(cluster, { ...restart, record: settings })]
         : []),
       ...(isDue ? [renewalStage(cluster, nodes)] : []),
@@ -124,7 +124,7 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
     async correctRecord() {
       if (corrected !== undefined) await replaceSettings(ports, assets.directory, corrected);
     },
-    nextSteps: () => firstSteps(assets.directory, cluster.plan.definition),
+    nextSteps: () => firstSteps(assets.directory, cluster.spec.definition),
   };
 }
 
@@ -144,10 +144,10 @@ function etcdStage(masters: readonly string[]): Stage {
 async function assertAdoptable(
   cluster: LiveCluster,
 ): Promise<ComparedCluster & { readonly notes: readonly string[] }> {
-  const { plan, assets: { clusterRecord }, runs } = cluster;
-  const { clusterName } = plan.definition;
+  const { spec, assets: { clusterRecord }, runs } = cluster;
+  const { clusterName } = spec.definition;
   assertAllReachable(runs.failures);
-  assertSameAddress(clusterRecord ?? {}, plan);
+  assertSameAddress(clusterRecord ?? {}, spec);
   await refreshGreetings(cluster);
   const applied = clusterRecord?.settings === undefined ? [] : appliedSettings(clusterRecord);
   const [inEffect, machines] = await Promise.all([
@@ -157,10 +157,10 @@ async function assertAdoptable(
   const { observed } = inEffect;
   assertAllReachable(new Map([...observed.failures, ...machines.failures]));
   const { problems, notes } = reviewAdoption({
-    plan,
+    spec,
     applied,
     nodes: required(observed.kubernetesNodes),
-    settings: settingsOfMasters(plan, observed),
+    settings: settingsOfMasters(spec, observed),
     machines: machines.answers,
   });
   assertSupported(clusterName, [...otherPackages(cluster), ...problems]);
@@ -177,14 +177,14 @@ async function assertAdoptable(
 async function queryMachines(
   cluster: LiveCluster,
 ): Promise<Answers<"adoption">> {
-  const { plan } = cluster;
+  const { spec } = cluster;
   const words = ({ packageManager }: NodeDefinition): string[] =>
-    [containerdConfig(plan.release, packageManager), userPatches(plan) ?? ""]
+    [containerdConfig(spec.release, packageManager), userPatches(spec) ?? ""]
       .map((text) => Buffer.from(text).toString("base64"));
   return await observe(cluster, { answers: answersTo("nodes", "adoption", words) });
 }
 
-function otherPackages({ plan: { definition }, runs }: LiveCluster): string[] {
+function otherPackages({ spec: { definition }, runs }: LiveCluster): string[] {
   const { kubernetesVersion, containerdVersion } = definition;
   return [...greetingsOf(runs)].flatMap(([name, known]) =>
     ([

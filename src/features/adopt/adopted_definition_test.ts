@@ -7,7 +7,7 @@ import {
 } from "../../../tests/support/samples/kubeadm_machine.ts";
 import { checkDefinition } from "../../definition/check_definition.ts";
 import { parseDefinition } from "../../definition/parse_definition.ts";
-import { releaseCatalog } from "../../plan/release_catalog.ts";
+import { releaseCatalog } from "../../spec/release_catalog.ts";
 import {
   addUserSettings,
   clusterProblems,

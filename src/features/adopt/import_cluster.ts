@@ -5,6 +5,8 @@ import {
 } from "../../assets/assets_state.ts";
 import { recordSettings, writeClusterRecord } from "../../assets/cluster_record.ts";
 import { clusterSettings } from "../../assets/cluster_settings.ts";
+import { clusterSpec } from "../../spec/cluster_spec.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import { type ClusterKeys, importClusterKeys } from "./import_keys.ts";
 import { keepSecrets, renderAssets } from "../../assets/render_assets.ts";
 import { assetScripts } from "../../assets/scripts/asset_scripts.ts";
@@ -21,8 +23,6 @@ import { parseDefinition } from "../../definition/parse_definition.ts";
 import { linesIf } from "../../text.ts";
 import { DefinitionError, PreconditionError } from "../../errors.ts";
 import { definitionText } from "../../definition/edit/new_definition.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
-import { planCluster } from "../../plan/plan_cluster.ts";
 import type { Files } from "../../ports.ts";
 import { ConnectedNode, type ConnectOptions } from "../../runs/connect_nodes.ts";
 import {
@@ -49,7 +49,7 @@ export interface ImportRequest {
   readonly assetsDir: string;
   /** Checks another text in the place of the definition. @throws DefinitionError */
   readonly check: (text: string, changesSettings: boolean) => Promise<CheckedDefinition>;
-  readonly reach: (plan: ClusterPlan, master: NodeDefinition) => Promise<ConnectOptions>;
+  readonly reach: (spec: ClusterSpec, master: NodeDefinition) => Promise<ConnectOptions>;
   readonly startedBy: string;
   readonly ports: WorkContext["ports"];
 }
@@ -74,22 +74,22 @@ export async function importCluster(request: ImportRequest): Promise<string> {
       "kubeadm does not know the addresses of its pods; add podNetworkCIDR to the definition",
     ]),
   );
-  const planDefinition = async (definition: WrittenDefinition) =>
-    planCluster(
+  const specOf = async (definition: WrittenDefinition) =>
+    clusterSpec(
       (await explain(clusterName, () => check(JSON.stringify(definition), true))).definition,
     );
-  const defaults = clusterSettings(await planDefinition(described));
+  const defaults = clusterSettings(await specOf(described));
   const adopted = addUserSettings(described, cluster, defaults);
-  const plan = await planDefinition(adopted);
+  const spec = await specOf(adopted);
 
-  await assertNoForeignFiles(ports.files, assetsDir, plan);
-  assertSameCluster(await readAssetsState(ports.files, assetsDir), plan, assetsDir);
-  await importClusterKeys(clusterKeys(cluster), plan, assetsDir, ports, cluster.master);
+  await assertNoForeignFiles(ports.files, assetsDir, spec);
+  assertSameCluster(await readAssetsState(ports.files, assetsDir), spec, assetsDir);
+  await importClusterKeys(clusterKeys(cluster), spec, assetsDir, ports, cluster.master);
   const copy = await copyDefinition(path, request.text, ports.files);
   const text = definitionText(adopted, undefined, "hakube adopt");
   const content = hasYamlName(path) ? jsoncToYaml(text) : text;
   await ports.files.writeAtomically(path, new TextEncoder().encode(content), 0o644);
-  await completeAssets(plan, cluster, request);
+  await completeAssets(spec, cluster, request);
   return copy;
 }
 
@@ -115,22 +115,22 @@ function clusterKeys({ keys }: RunningCluster): ClusterKeys {
 
 /** Renders the assets, and records that the cluster exists. */
 async function completeAssets(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   cluster: RunningCluster,
   { assetsDir: directory, ports, startedBy }: ImportRequest,
 ): Promise<void> {
-  const renderScript = await assetScripts(plan, ports.files);
-  await renderAssets(plan, renderScript, directory, ports, { ...keepSecrets, prune: true });
+  const renderScript = await assetScripts(spec, ports.files);
+  await renderAssets(spec, renderScript, directory, ports, { ...keepSecrets, prune: true });
   const { manifest } = await readAssetsState(ports.files, directory);
   await writeClusterRecord(ports, directory, {
-    clusterName: plan.definition.clusterName,
+    clusterName: spec.definition.clusterName,
     clusterId: manifest?.clusterId ?? "",
     etcdClusterId: cluster.etcdClusterId,
     initialisedAt: ports.clock.now().toISOString(),
     initialisedBy: startedBy,
-    versions: versionsOf(plan.definition),
+    versions: versionsOf(spec.definition),
   });
-  const settings = { ...clusterSettings(plan), ...runningSettings(cluster) };
+  const settings = { ...clusterSettings(spec), ...runningSettings(cluster) };
   await recordSettings(ports, directory, settings);
 }
 
@@ -141,7 +141,7 @@ async function readCluster(
 ): Promise<RunningCluster> {
   const [master] = definition.masters;
   if (master === undefined) throw new Error("a definition has masters");
-  const access = await reach(planCluster(definition), master);
+  const access = await reach(clusterSpec(definition), master);
   await using connected = await ConnectedNode.connect(master, access);
   const { connection, greeting, node: { nodeName } } = connected;
   await using session = await openStateSession(connection, await readStateScript(files), nodeName);

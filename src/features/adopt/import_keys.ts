@@ -1,11 +1,11 @@
 import { dirname, join } from "node:path";
 import { AssetsError } from "../../errors.ts";
-import { assetPaths, type CAName, type ClusterPlan } from "../../plan/plan.ts";
 import type { Ports } from "../../ports.ts";
 import { directoryMode, publicMode, secretMode } from "../../assets/asset_inventory.ts";
 import { lockAssets } from "../../assets/assets_lock.ts";
 import { convertPrivateKey, keyPairFromPem, publicKeyToPem } from "../../assets/pki/key_pair.ts";
 import { readCA } from "../../assets/pki/x509_certificates.ts";
+import { assetPaths, type CAName, type ClusterSpec } from "../../spec/spec.ts";
 
 /** The CAs and keys of a running cluster, as PEM. */
 export interface ClusterKeys {
@@ -20,13 +20,13 @@ export interface ClusterKeys {
  */
 export async function importClusterKeys(
   { cas, serviceAccountKey }: ClusterKeys,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   directory: string,
   { files }: Pick<Ports, "files">,
   source: string,
 ): Promise<void> {
   const texts = new Map<string, string>();
-  for (const { name, certificatePath, keyPath } of plan.cas) {
+  for (const { name, certificatePath, keyPath } of spec.cas) {
     const { certificate, key } = cas[name];
     const converted = await convertKey(key, `the key of the ${name} CA`, source);
     const paths = {

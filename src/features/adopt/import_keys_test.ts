@@ -4,8 +4,8 @@ import { MemoryFiles } from "../../../tests/support/fakes/memory_files.ts";
 import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { SeededRandom } from "../../../tests/support/fakes/seeded_random.ts";
 import { AssetsError } from "../../errors.ts";
-import { assetPaths } from "../../plan/plan.ts";
-import { planCluster } from "../../plan/plan_cluster.ts";
+import { clusterSpec } from "../../spec/cluster_spec.ts";
+import { assetPaths } from "../../spec/spec.ts";
 import { importClusterKeys } from "./import_keys.ts";
 import { privateKeyToPem } from "../../assets/pki/key_pair.ts";
 import { createCA } from "../../assets/pki/x509_certificates.ts";
@@ -18,14 +18,14 @@ Deno.test("importClusterKeys() writes the keys of a cluster, or nothing if one i
     certificate: certificate.toString("pem"),
     key: await privateKeyToPem(keys.privateKey),
   };
-  const plan = planCluster(resolvedDefinition());
+  const spec = clusterSpec(resolvedDefinition());
   const importKeys = (etcd: typeof ca) =>
     importClusterKeys(
       {
         cas: { kubernetes: ca, "front-proxy": ca, etcd },
         serviceAccountKey: ca.key,
       },
-      plan,
+      spec,
       "assets",
       { files },
       "m0",

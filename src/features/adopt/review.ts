@@ -3,11 +3,11 @@ import type { KubernetesNode } from "../../cluster/facts/cluster_state.ts";
 import type { StateAnswer } from "../../cluster/facts/state_protocol.ts";
 import { type JsonPath, valueAt } from "../../definition/json_path.ts";
 import { isObject } from "../../json.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 
 /** A cluster of kubeadm before hakube takes it over, or on the way there. */
 export interface KubeadmCluster {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   /** The settings that the cluster had, then those of an interrupted change. */
   readonly applied: readonly ClusterSettings[];
   /** Empty if no API server answers. */
@@ -30,7 +30,7 @@ export interface Review {
 }
 
 /** The directory with the user's patches for kubeadm, if the definition names one. */
-export function userPatches({ definition }: ClusterPlan): string | undefined {
+export function userPatches({ definition }: ClusterSpec): string | undefined {
   const directory = valueAt(definition.kubeadm.initConfiguration, ["patches", "directory"]);
   return typeof directory === "string" && directory !== "" ? directory : undefined;
 }

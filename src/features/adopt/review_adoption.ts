@@ -11,7 +11,7 @@ import { parsePod, type StaticPod } from "./static_pod.ts";
 /** Compares a cluster with what hakube will make of it. Nodes with the same finding share a line. */
 export function reviewAdoption(cluster: KubeadmCluster): Review {
   const general = [reviewCluster(cluster), reviewMembers(cluster)];
-  const ofNodes = allNodes(cluster.plan.definition).flatMap((node) => {
+  const ofNodes = allNodes(cluster.spec.definition).flatMap((node) => {
     const machine = cluster.machines.get(node.nodeName);
     return (machine === undefined ? [] : reviewNode(node, machine, cluster))
       .map((review) => ({ name: node.nodeName, review }));
@@ -43,10 +43,10 @@ function reviewNode(node: NodeDefinition, machine: NodeSetup, cluster: KubeadmCl
 }
 
 /** What the scripts need on a node. */
-function reviewTools({ kubectlVersion, patches }: NodeSetup, { plan }: KubeadmCluster): Review {
-  const { kubernetesVersion } = plan.definition;
+function reviewTools({ kubectlVersion, patches }: NodeSetup, { spec }: KubeadmCluster): Review {
+  const { kubernetesVersion } = spec.definition;
   const [kubectl = ""] = kubectlVersion.split("-");
-  const directory = userPatches(plan);
+  const directory = userPatches(spec);
   const problems = linesIf(
     [
       kubectl !== "" && kubectl !== kubernetesVersion,

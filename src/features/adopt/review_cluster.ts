@@ -5,25 +5,25 @@ import { controlPlanePrograms } from "../../cluster/facts/control_plane_flags.ts
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
 import { formatEndpoint } from "../../definition/endpoint.ts";
 import { valueAt } from "../../definition/json_path.ts";
-import { coreDNSPatch } from "../../plan/core_dns.ts";
+import { coreDNSPatch } from "../../spec/core_dns.ts";
+import { usesKubeProxy } from "../../spec/kubeadm_documents.ts";
+import { apiServerSettings } from "../../spec/merged_settings.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import { linesIf } from "../../text.ts";
-import { usesKubeProxy } from "../../plan/kubeadm_documents.ts";
-import { apiServerSettings } from "../../plan/merged_settings.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
 import type { KubeadmCluster, Review } from "./review.ts";
 
 /** Reviews what does not belong to a single node. */
 export function reviewCluster(cluster: KubeadmCluster): Review {
-  const { plan, nodes } = cluster;
+  const { spec, nodes } = cluster;
   return {
     problems: nodes.length === 0 ? [] : [...nodeProblems(cluster), ...dnsProblems(cluster)],
-    notes: [...storedSettingNotes(cluster), ...addonNotes(plan), ...fileNotes(plan)],
+    notes: [...storedSettingNotes(cluster), ...addonNotes(spec), ...fileNotes(spec)],
   };
 }
 
 /** API servers will accept a kubelet only if hakube has issued its certificate, for the address that it reports. */
-function nodeProblems({ plan, nodes }: KubeadmCluster): string[] {
-  const defined = allNodes(plan.definition);
+function nodeProblems({ spec, nodes }: KubeadmCluster): string[] {
+  const defined = allNodes(spec.definition);
   const byName = new Map(nodes.map((node) => [node.name, node]));
   const unknown = new Set(byName.keys()).difference(new Set(namesOf(defined)));
   return [
@@ -43,7 +43,7 @@ function nodeProblems({ plan, nodes }: KubeadmCluster): string[] {
 }
 
 /** The scripts wait until CoreDNS runs on two nodes. */
-function dnsProblems({ plan: { definition }, nodes, machines }: KubeadmCluster): string[] {
+function dnsProblems({ spec: { definition }, nodes, machines }: KubeadmCluster): string[] {
   if (coreDNSPatch(definition) === undefined) return [];
   const replicas = definition.masters.map(({ nodeName }) => machines.get(nodeName)?.dnsReplicas);
   return linesIf([
@@ -63,7 +63,7 @@ function acceptsDns({ isCordoned, taints }: KubernetesNode): boolean {
 }
 
 /** Fields of kubeadm's ConfigMaps that hakube sets itself. They are not among the settings that it compares. */
-function storedSettingNotes({ plan: { definition }, settings }: KubeadmCluster): string[] {
+function storedSettingNotes({ spec: { definition }, settings }: KubeadmCluster): string[] {
   const { cluster, kubeProxy } = storedDocuments(settings);
   if (cluster === undefined) return [];
   const { masterLoadBalancerAddress, podNetworkCIDR } = definition;
@@ -86,7 +86,7 @@ function storedSettingNotes({ plan: { definition }, settings }: KubeadmCluster):
   ]);
 }
 
-function addonNotes({ definition }: ClusterPlan): string[] {
+function addonNotes({ definition }: ClusterSpec): string[] {
   const { reference, source } = definition.hooks.networkProvider;
   return linesIf([
     reference === "none",
@@ -104,8 +104,8 @@ function addonNotes({ definition }: ClusterPlan): string[] {
 }
 
 /** Files of the user that the control plane reads, such as the CA of an identity provider. */
-function fileNotes(plan: ClusterPlan): string[] {
-  const { definition } = plan;
+function fileNotes(spec: ClusterSpec): string[] {
+  const { definition } = spec;
   const own = definition.kubeadm.clusterConfiguration;
   const paths = controlPlanePrograms.flatMap((program) => {
     const volumes = valueAt(own, [program, "extraVolumes"]);

@@ -11,9 +11,9 @@ import { addressAfter, expandAddress, isIpv4 } from "../../definition/address.ts
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
 import { apiServerPort } from "../../definition/endpoint.ts";
 import { valueAt } from "../../definition/json_path.ts";
+import { certificateNames } from "../../spec/cluster_configuration.ts";
+import { argumentValues } from "../../spec/merged_settings.ts";
 import { linesIf } from "../../text.ts";
-import { certificateNames } from "../../plan/cluster_configuration.ts";
-import { argumentValues } from "../../plan/merged_settings.ts";
 import { type KubeadmCluster, type NodeSetup, type Review, userPatches } from "./review.ts";
 
 /** Reviews the manifests that kubeadm will write again on a master, and the certificate of its API server. */
@@ -22,7 +22,7 @@ export function reviewControlPlane(
   machine: NodeSetup,
   cluster: KubeadmCluster,
 ): Review {
-  const { definition } = cluster.plan;
+  const { definition } = cluster.spec;
   const { controlPlane = "", manifests = "" } = cluster.settings.get(nodeName) ?? {};
   const { apiServer } = parseControlPlaneFlags(controlPlane);
   const expected = { "advertise-address": privateIP, "secure-port": `${apiServerPort}` };
@@ -53,10 +53,10 @@ export function reviewControlPlane(
  * there are patches.
  * @param diff from `kubeadm upgrade diff`, starting with the name of the file
  */
-function manifestNotes(diff: string, { plan, applied }: KubeadmCluster): string[] {
+function manifestNotes(diff: string, { spec, applied }: KubeadmCluster): string[] {
   const [file] = diff.split(/\s/);
-  const known = new Set([clusterSettings(plan), ...applied].flatMap(manifestLines));
-  const hasPatches = userPatches(plan) !== undefined;
+  const known = new Set([clusterSettings(spec), ...applied].flatMap(manifestLines));
+  const hasPatches = userPatches(spec) !== undefined;
   const removed = changedLines(diff, "-").filter((line) => !known.has(line));
   // The value of a variable may be a password.
   const lost = removed.filter((line) =>

@@ -2,11 +2,11 @@ import { z } from "zod";
 import type { KubernetesNode } from "../../cluster/facts/cluster_state.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { valueAt } from "../../definition/json_path.ts";
+import { clientUrl, etcdEnvironment, etcdUnit, peerUrl } from "../../spec/etcd_environment.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
 import { linesIf } from "../../text.ts";
 import { compareVersions } from "../../definition/version.ts";
 import { parseJson } from "../../formats/read_json.ts";
-import { clientUrl, etcdEnvironment, etcdUnit, peerUrl } from "../../plan/etcd_environment.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
 import type { KubeadmCluster, NodeSetup, Review } from "./review.ts";
 import { parseFlags, parsePod, type StaticPod } from "./static_pod.ts";
 
@@ -17,15 +17,15 @@ const dropIn = "/etc/systemd/system/etcd.service.d/own.conf";
 export function reviewEtcd(
   node: NodeDefinition,
   machine: NodeSetup,
-  { plan }: KubeadmCluster,
+  { spec }: KubeadmCluster,
 ): Review {
   if (machine.etcd === "") return { problems: [], notes: [] }; // it is a service already
   const pod = parsePod(machine.etcd);
   if (pod === undefined) return { problems: [`${manifest} is not a valid pod`], notes: [] };
-  const { etcdVersion } = plan.definition;
+  const { etcdVersion } = spec.definition;
   const running = runningEtcd(machine);
   const data = pod.hostPathOf(flagOf(pod, "data-dir") ?? nodePaths.etcdData);
-  const service = etcdEnvironment(plan.definition, node) + etcdUnit();
+  const service = etcdEnvironment(spec.definition, node) + etcdUnit();
   const problems = [
     ...linesIf([
       running !== "" && compareVersions(running, etcdVersion) > 0,
@@ -151,7 +151,7 @@ export function secondAddresses(nodes: readonly KubernetesNode[], members: Membe
 
 /** Each master must be one member, at its privateIP. Otherwise its service would leave the address that the others know. */
 export function reviewMembers(
-  { plan: { definition: { masters } }, machines }: KubeadmCluster,
+  { spec: { definition: { masters } }, machines }: KubeadmCluster,
 ): Review {
   const withPod = masters.flatMap(({ nodeName }) => machines.get(nodeName) ?? [])
     .filter(({ etcd }) => etcd !== "");

@@ -5,13 +5,13 @@ import type { Flag } from "../../cluster/facts/control_plane_flags.ts";
 import { parseYaml } from "../../cluster/facts/parse_yaml.ts";
 import { addressAfter, networkOf } from "../../definition/address.ts";
 import { valueAt } from "../../definition/json_path.ts";
+import { differsFromRequired, requiredKubeletFlags } from "../../spec/kubelet_flags.ts";
+import { argumentValues } from "../../spec/merged_settings.ts";
+import { criSocket } from "../../spec/node_paths.ts";
+import { keepsSwap } from "../../spec/node_settings.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import { linesIf } from "../../text.ts";
 import { isObject } from "../../json.ts";
-import { differsFromRequired, requiredKubeletFlags } from "../../plan/kubelet_flags.ts";
-import { argumentValues } from "../../plan/merged_settings.ts";
-import { criSocket } from "../../plan/node_paths.ts";
-import { keepsSwap } from "../../plan/node_settings.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
 import {
   fieldsOf,
   formatField,
@@ -26,18 +26,18 @@ const file = requiredKubeletFlags.config;
 
 /** Reviews a kubelet. kubeadm will replace its configuration with that of the cluster, and its flags will stay. */
 export function reviewKubelet(machine: NodeSetup, cluster: KubeadmCluster): Review {
-  const { plan } = cluster;
+  const { spec } = cluster;
   const flags = parseFlags(machine.kubeletCommand.split("\0"));
   const document = parseYaml(machine.kubelet);
   const { containerRuntimeEndpoint, ...configuration } = isObject(document) ? document : {};
   const { lost, gained } = compareConfiguration(configuration, cluster);
-  const hasPatches = userPatches(plan) !== undefined;
-  const own = userFlags(flags, plan);
+  const hasPatches = userPatches(spec) !== undefined;
+  const own = userFlags(flags, spec);
   return {
     problems: [
       ...runtimeProblems(flags, containerRuntimeEndpoint),
-      ...flagProblems(flags, plan),
-      ...dnsProblems(flags, configuration, plan),
+      ...flagProblems(flags, spec),
+      ...dnsProblems(flags, configuration, spec),
       ...linesIf([
         lost !== "" && !hasPatches,
         `the kubelet would lose ${lost} from ${file}. For all nodes, add that to ` +
@@ -58,9 +58,9 @@ export function reviewKubelet(machine: NodeSetup, cluster: KubeadmCluster): Revi
 /** What differs from the cluster's configuration on this node alone. The plan has the changes for all nodes. */
 function compareConfiguration(
   configuration: unknown,
-  { plan, applied }: KubeadmCluster,
+  { spec, applied }: KubeadmCluster,
 ): { readonly lost: string; readonly gained: string } {
-  const planned = clusterSettings(plan)["kubelet"];
+  const planned = clusterSettings(spec)["kubelet"];
   const before = applied.map(({ kubelet }) => kubelet);
   const lost = [planned, ...before]
     .reduce((rest: unknown, known) => additionalSettings("kubelet", rest, known), configuration);
@@ -85,16 +85,16 @@ function runtimeProblems(flags: readonly Flag[], configured: unknown): string[] 
   ]);
 }
 
-function flagProblems(flags: readonly Flag[], plan: ClusterPlan): string[] {
+function flagProblems(flags: readonly Flag[], spec: ClusterSpec): string[] {
   const last = (name: string) => argumentValues(flags, name).at(-1);
   const certificate = last("tls-cert-file");
-  const { apiServer } = configuredFlags(clusterSettings(plan));
+  const { apiServer } = configuredFlags(clusterSettings(spec));
   return [
     ...Object.entries(requiredKubeletFlags)
       .filter(([name, value]) => differsFromRequired(last(name) ?? value, value))
       .map(([name, value]) => `the kubelet has --${name}=${last(name)}, but hakube needs ${value}`),
     ...linesIf([
-      last("fail-swap-on") === "false" && !keepsSwap(plan.definition),
+      last("fail-swap-on") === "false" && !keepsSwap(spec.definition),
       "the kubelet has --fail-swap-on=false, but hakube would turn off swap; set failSwapOn to false " +
       "in kubeadm.kubeletConfiguration and render",
     ], [
@@ -112,7 +112,7 @@ function flagProblems(flags: readonly Flag[], plan: ClusterPlan): string[] {
 function dnsProblems(
   flags: readonly Flag[],
   configuration: unknown,
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
 ): string[] {
   const [network = ""] = networkOf(definition.serviceCIDR).split("/");
   return ([
@@ -138,7 +138,7 @@ const usualFlags: readonly string[] = [
   "pod-infra-container-image",
 ];
 
-function userFlags(flags: readonly Flag[], { definition }: ClusterPlan): string {
+function userFlags(flags: readonly Flag[], { definition }: ClusterSpec): string {
   const defined = valueAt(definition.kubeadm.joinConfiguration, [
     "nodeRegistration",
     "kubeletExtraArgs",

@@ -6,8 +6,8 @@ import type { Work } from "../../cluster/rules/rule.ts";
 import { type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
-import { ask, type Operation } from "../../operations/change.ts";
 import { waitUntilAllowed } from "../../operations/check_work.ts";
+import { ask, type Operation } from "../../operations/plan.ts";
 import { scriptsField, scriptsOf } from "../../operations/planned_scripts.ts";
 import type { OperationSequence } from "../../operations/sequence.ts";
 import { downSeconds, Drill } from "./drill.ts";
@@ -39,12 +39,12 @@ export interface DrillRequest {
 /** Stops one master after another, and measures the downtime. */
 export function drillMasters(request: DrillRequest): Operation {
   return {
-    prepare({ plan }) {
-      assertThreeMasters(plan.definition);
+    prepare({ spec }) {
+      assertThreeMasters(spec.definition);
       return [];
     },
     async plan(cluster) {
-      const { plan: { definition }, runs, ports: { clock } } = cluster;
+      const { spec: { definition }, runs, ports: { clock } } = cluster;
       const { maxSeconds } = request;
       const work: Work = { kind: "stop", nodes: namesOf(definition.masters) };
       const drill = new Drill({
@@ -82,7 +82,7 @@ export function drillMasters(request: DrillRequest): Operation {
 async function runDrill(
   drill: Drill,
   sequence: OperationSequence,
-  { plan: { definition: { clusterName, masters } }, ports }: LiveCluster,
+  { spec: { definition: { clusterName, masters } }, ports }: LiveCluster,
   { maxSeconds, onReport }: DrillRequest,
 ): Promise<void> {
   const startedAt = ports.clock.now().toISOString();

@@ -5,26 +5,26 @@ import { findBlocking } from "../../cluster/rules/rules.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { ConnectionError } from "../../errors.ts";
 import { describeFinding } from "../../finding.ts";
-import { planCluster } from "../../plan/plan_cluster.ts";
+import { clusterSpec } from "../../spec/cluster_spec.ts";
 
-const plan = planCluster(resolvedDefinition());
-const { definition } = plan;
+const spec = clusterSpec(resolvedDefinition());
+const { definition } = spec;
 const dead = new ConnectionError("unreachable", '"m2" does not answer');
 
 function blocking(seen: ReturnType<typeof observedMasters>): string[] {
   const work = { kind: "stop", nodes: namesOf(definition.masters) } as const;
-  return findBlocking(seen, { plan, now: new Date("2026-11-28T00:00:00Z") }, work).map(
+  return findBlocking(seen, { spec, now: new Date("2026-11-28T00:00:00Z") }, work).map(
     describeFinding,
   );
 }
 
 Deno.test("the rules allow a drill of a healthy cluster", () => {
-  assert.deepEqual(blocking(observedMasters(plan)), []);
+  assert.deepEqual(blocking(observedMasters(spec)), []);
 });
 
 Deno.test("the rules refuse a drill with an unreachable master", () => {
   const observations = observedMasters(
-    plan,
+    spec,
     (answer, name) => name === "m2" ? undefined : answer,
     dead,
   );
@@ -32,7 +32,7 @@ Deno.test("the rules refuse a drill with an unreachable master", () => {
 });
 
 Deno.test("the rules refuse a drill with a master that an earlier drill has stopped", () => {
-  const observations = observedMasters(plan, (answer, name) => {
+  const observations = observedMasters(spec, (answer, name) => {
     const master = { ...answer.master, restore: name === "m1" ? "active\n" : "inactive\n" };
     return { ...answer, master };
   });
@@ -42,7 +42,7 @@ Deno.test("the rules refuse a drill with a master that an earlier drill has stop
 });
 
 Deno.test("the rules refuse a drill with an unhealthy etcd member, with the numbers", () => {
-  const observations = observedMasters(plan, (answer) => {
+  const observations = observedMasters(spec, (answer) => {
     const health = JSON.parse(answer.etcd.health);
     health[2].health = false;
     return { ...answer, etcd: { ...answer.etcd, health: JSON.stringify(health) } };
@@ -64,7 +64,7 @@ Deno.test("the rules refuse a drill with an API server or load balancer that is 
       ],
     ] as const
   ) {
-    const observations = observedMasters(plan, (answer) => {
+    const observations = observedMasters(spec, (answer) => {
       const apiServers = answer.master.apiServers.replace(`${host} 200`, `${host} 500`);
       return { ...answer, master: { ...answer.master, apiServers } };
     });

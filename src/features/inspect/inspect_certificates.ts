@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { mapLimit } from "../../concurrency.ts";
-import { assetPaths, type CAName, type ClusterPlan, type SecretSource } from "../../plan/plan.ts";
-import { mirrorAssets } from "../../plan/site/pack_mirror.ts";
 import type { Files } from "../../ports.ts";
 import { fileConcurrency } from "../../assets/asset_inventory.ts";
 import type { RenderPreview } from "../../assets/preview_render.ts";
 import { certificateDetails, daysUntil } from "../../assets/pki/certificate_details.ts";
+import { mirrorAssets } from "../../spec/site/pack_mirror.ts";
+import { assetPaths, type CAName, type ClusterSpec, type SecretSource } from "../../spec/spec.ts";
 
 /** A certificate in the assets, and the nodes that get it. */
 export interface InspectedCertificate {
@@ -31,26 +31,26 @@ export interface InspectedCertificate {
 
 /** Lists all certificates that hakube issues, CAs first. kubeadm issues the others on the masters. */
 export async function inspectCertificates(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   { changes, report: { directory } }: RenderPreview,
   files: Pick<Files, "read">,
   now: Date,
 ): Promise<InspectedCertificate[]> {
   const byPath = new Map(changes.map((change) => [change.path, change]));
-  const nodesBySource = nodesByAsset(plan);
+  const nodesBySource = nodesByAsset(spec);
   const current = async (path: string) => {
     const bytes = await files.read(join(directory, path));
     const notAfter = bytes && expiryDate(new TextDecoder().decode(bytes));
     return notAfter && { notAfter, daysLeft: daysUntil(notAfter, now) };
   };
-  const cas = plan.cas.map((ca) => ({
+  const cas = spec.cas.map((ca) => ({
     ...ca,
     organization: undefined,
     names: [],
     issuer: undefined,
     usages: [],
   }));
-  const leaves = plan.certificates.map((leaf) => ({
+  const leaves = spec.certificates.map((leaf) => ({
     ...leaf,
     names: [...leaf.dnsNames, ...leaf.ipAddresses],
     issuer: leaf.ca,
@@ -75,7 +75,7 @@ export async function inspectCertificates(
 }
 
 /** Names of the nodes that get an asset or something derived from it, by the asset's path. */
-export function nodesByAsset({ nodes }: ClusterPlan): Map<string, string[]> {
+export function nodesByAsset({ nodes }: ClusterSpec): Map<string, string[]> {
   const found = new Map<string, string[]>();
   for (const { node, secrets } of nodes) {
     for (const { source } of secrets) {

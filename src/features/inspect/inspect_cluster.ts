@@ -5,20 +5,20 @@
 
 import { mapLimit } from "../../concurrency.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
-import { clusterSteps } from "../../plan/steps/cluster_steps.ts";
-import type { NodeStep, StepDescription } from "../../plan/steps/node_step.ts";
-import { stepsByRole } from "../../plan/steps/node_steps.ts";
-import {
-  type ClusterPlan,
-  type NodePlan,
-  type PlannedFile,
-  type PlannedSecret,
-  scriptPath,
-} from "../../plan/plan.ts";
 import type { Ports } from "../../ports.ts";
 import { assetInventory, fileConcurrency, secretMode } from "../../assets/asset_inventory.ts";
 import { sha256 } from "../../assets/digest.ts";
 import type { RenderPreview } from "../../assets/preview_render.ts";
+import {
+  type ClusterSpec,
+  type FileSpec,
+  type NodeSpec,
+  scriptPath,
+  type SecretSpec,
+} from "../../spec/spec.ts";
+import { clusterSteps } from "../../spec/steps/cluster_steps.ts";
+import type { NodeStep, StepDescription } from "../../spec/steps/node_step.ts";
+import { stepsByRole } from "../../spec/steps/node_steps.ts";
 import {
   inspectCertificates,
   type InspectedCertificate,
@@ -28,7 +28,7 @@ import { type ScriptStep, scriptSteps } from "./script_code.ts";
 
 /** Everything that `hakube inspect` shows. It contains no secrets. */
 export interface Inspection {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   /** The selected nodes, in the definition's order. */
   readonly nodes: readonly InspectedNode[];
   /** Steps that one master runs after all nodes are done. */
@@ -58,15 +58,15 @@ export interface InspectedNode {
     readonly isRendered: boolean;
   };
   /** Secrets that are sent in the bundle and deleted after the run. */
-  readonly transientSecrets: readonly PlannedSecret[];
+  readonly transientSecrets: readonly SecretSpec[];
 }
 
 /** A step with its description and the files that it installs. */
 export interface InspectedStep extends ScriptStep, StepDescription {
   /** For a hook: its name in the definition. */
   readonly hook: string | undefined;
-  readonly files: readonly PlannedFile[];
-  readonly secrets: readonly PlannedSecret[];
+  readonly files: readonly FileSpec[];
+  readonly secrets: readonly SecretSpec[];
 }
 
 /** A secret in the assets, without its content. */
@@ -78,9 +78,9 @@ export interface InspectedSecret {
   readonly nodes: readonly string[];
 }
 
-/** Collects what an installation will do, from the plan and a preview of the next render. */
+/** Collects what an installation will do, from the spec and a preview of the next render. */
 export async function inspectCluster(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   nodes: readonly NodeDefinition[],
   render: RenderPreview,
   { files, clock }: Pick<Ports, "files" | "clock">,
@@ -88,24 +88,24 @@ export async function inspectCluster(
   const selected = new Set(nodes.map(({ nodeName }) => nodeName));
   const changes = new Map(render.changes.map((file) => [file.path, file]));
   const inspected = await mapLimit(
-    plan.nodes.filter(({ node }) => selected.has(node.nodeName)),
+    spec.nodes.filter(({ node }) => selected.has(node.nodeName)),
     fileConcurrency,
-    (nodePlan) => inspectNode(plan, nodePlan, render, changes),
+    (nodeSpec) => inspectNode(spec, nodeSpec, render, changes),
   );
-  const [first] = plan.nodes;
+  const [first] = spec.nodes;
   const master = first === undefined ? "" : await render.script(first.node.nodeName);
-  const byAsset = nodesByAsset(plan);
-  const isForAll = nodes.length === plan.nodes.length;
+  const byAsset = nodesByAsset(spec);
+  const isForAll = nodes.length === spec.nodes.length;
   const isSelected = (file: { readonly nodes: readonly string[] }) =>
     isForAll || file.nodes.some((name) => selected.has(name));
-  const certificates = await inspectCertificates(plan, render, files, clock.now());
+  const certificates = await inspectCertificates(spec, render, files, clock.now());
   return {
-    plan,
+    spec,
     nodes: inspected,
     clusterSteps: scriptSteps(master, "cluster")
       .map((step) => inspectStep(step, undefined, clusterSteps)),
     certificates: certificates.filter(isSelected),
-    secrets: assetInventory(plan).filter(({ mode }) => mode === secretMode).map(({ path }) => ({
+    secrets: assetInventory(spec).filter(({ mode }) => mode === secretMode).map(({ path }) => ({
       path,
       exists: changes.get(path)?.change !== "new",
       nodes: byAsset.get(path) ?? [],
@@ -119,24 +119,24 @@ export async function inspectCluster(
 }
 
 async function inspectNode(
-  plan: ClusterPlan,
-  nodePlan: NodePlan,
+  spec: ClusterSpec,
+  nodeSpec: NodeSpec,
   render: RenderPreview,
   changes: ReadonlyMap<string, unknown>,
 ): Promise<InspectedNode> {
-  const { node, secrets } = nodePlan;
+  const { node, secrets } = nodeSpec;
   const text = await render.script(node.nodeName);
-  const path = scriptPath(plan.definition, node.nodeName);
-  const { preinstall, postinstall } = plan.definition.hooks;
+  const path = scriptPath(spec.definition, node.nodeName);
+  const { preinstall, postinstall } = spec.definition.hooks;
   const hooks: Readonly<Record<string, string | undefined>> = {
     preinstall: preinstall?.reference,
     postinstall: postinstall?.reference,
-    network: plan.definition.hooks.networkProvider.reference,
+    network: spec.definition.hooks.networkProvider.reference,
   };
   return {
     node,
     steps: scriptSteps(text, "node").map((step) => ({
-      ...inspectStep(step, nodePlan, stepsByRole[node.role]),
+      ...inspectStep(step, nodeSpec, stepsByRole[node.role]),
       hook: hooks[step.name],
     })),
     script: {
@@ -151,7 +151,7 @@ async function inspectNode(
 
 function inspectStep(
   step: ScriptStep,
-  nodePlan: NodePlan | undefined,
+  nodeSpec: NodeSpec | undefined,
   records: readonly NodeStep[],
 ): InspectedStep {
   const { does, decides } = records.find(({ name }) => name === step.name) ?? {};
@@ -161,7 +161,7 @@ function inspectStep(
     does,
     ...(decides && { decides }),
     hook: undefined,
-    files: nodePlan?.files.filter((file) => file.step === step.name) ?? [],
-    secrets: nodePlan?.secrets.filter(({ installAs }) => installAs?.step === step.name) ?? [],
+    files: nodeSpec?.files.filter((file) => file.step === step.name) ?? [],
+    secrets: nodeSpec?.secrets.filter(({ installAs }) => installAs?.step === step.name) ?? [],
   };
 }

@@ -1,4 +1,4 @@
-import type { PlannedFile } from "../../plan/plan.ts";
+import type { FileSpec } from "../../spec/spec.ts";
 import type { InspectedNode } from "./inspect_cluster.ts";
 
 /** Nodes with the same steps. Only names and addresses differ. */
@@ -49,7 +49,7 @@ export function groupFiles({ nodes }: NodeGroup, step: string): GroupFile[] {
   const stepFiles = (inspected: InspectedNode) =>
     inspected.steps.find(({ name }) => name === step)?.files ?? [];
   return stepFiles(first).map(({ path, mode }, index) => {
-    const contents = Map.groupBy(nodes, (one) => (stepFiles(one)[index] as PlannedFile).content);
+    const contents = Map.groupBy(nodes, (one) => (stepFiles(one)[index] as FileSpec).content);
     const versions = [...contents].map(([content, same]) => ({
       nodes: contents.size === 1 ? [] : same.map(({ node }) => node.nodeName),
       content,

@@ -2,8 +2,8 @@ import { pemEntries } from "../../assets/accepted_keys.ts";
 import { formatEncryptionKeys } from "../../assets/encryption_keys.ts";
 import { newSecretPath } from "../../assets/new_secrets.ts";
 import { PreconditionError } from "../../errors.ts";
-import { assetPaths, type CAName } from "../../plan/plan.ts";
-import type { EncryptionKey } from "../../plan/secret_documents.ts";
+import type { EncryptionKey } from "../../spec/secret_documents.ts";
+import { assetPaths, type CAName } from "../../spec/spec.ts";
 import { quoteAll } from "../../text.ts";
 import type { MasterKeys, SigningKey } from "./master_keys.ts";
 

@@ -5,8 +5,8 @@ import { convertPrivateKey, keyPairFromPem, publicKeyToPem } from "../../assets/
 import { findCertificate, parseCertificate } from "../../assets/pki/x509_certificates.ts";
 import { parseYaml } from "../../cluster/facts/parse_yaml.ts";
 import { PreconditionError } from "../../errors.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
-import type { EncryptionKey } from "../../plan/secret_documents.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
+import type { EncryptionKey } from "../../spec/secret_documents.ts";
 import type { MasterReport } from "./read_masters.ts";
 
 /** A private key on one master, and the file with everything that the master accepts. */

@@ -5,10 +5,10 @@ import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster
 import { installHint } from "../../cluster/no_cluster.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { ConnectionError, PreconditionError } from "../../errors.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
 import type { Files } from "../../ports.ts";
 import { ConnectedNode, type ConnectOptions } from "../../runs/connect_nodes.ts";
 import type { NodeGreeting } from "../../runs/launcher.ts";
+import { peerUrl } from "../../spec/etcd_environment.ts";
 import { linesIf, quote } from "../../text.ts";
 
 /** What a master says about its cluster. */

@@ -12,10 +12,10 @@ import { type ClusterRecord, replaceRecord } from "../../assets/cluster_record.t
 import { assertFixedSettings } from "../../assets/cluster_settings.ts";
 import { manifestFormat, manifestText } from "../../assets/manifest.ts";
 import { OverlayFiles } from "../../assets/overlay_files.ts";
+import { assetPaths, type ClusterSpec } from "../../spec/spec.ts";
 import type { RecoveredAssets } from "./write_assets.ts";
 import type { WorkContext } from "../../cluster/live_cluster.ts";
 import { AssetsError } from "../../errors.ts";
-import { assetPaths, type ClusterPlan } from "../../plan/plan.ts";
 import type { Files } from "../../ports.ts";
 import { hakubeVersion } from "../../version.ts";
 import { agreeOnKeys } from "./agreed_keys.ts";
@@ -30,10 +30,10 @@ import {
 
 export interface RebuildRequest {
   /** It may have other versions than the cluster. */
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   readonly directory: string;
-  /** Plans the definition again, with the default versions of the assets in these files. */
-  readonly planWith: (files: Files) => Promise<ClusterPlan>;
+  /** Makes the spec again, with the default versions of the assets in these files. */
+  readonly specWith: (files: Files) => Promise<ClusterSpec>;
   readonly startedBy: string;
   readonly ports: WorkContext["ports"];
 }
@@ -46,10 +46,10 @@ export async function rebuildAssets(
   masters: readonly MasterReport[],
   request: RebuildRequest,
 ): Promise<RecoveredAssets> {
-  const { plan: { definition }, directory, ports } = request;
-  await assertNoForeignFiles(ports.files, directory, request.plan);
+  const { spec: { definition }, directory, ports } = request;
+  await assertNoForeignFiles(ports.files, directory, request.spec);
   const state = await readAssetsState(ports.files, directory);
-  assertSameCluster(state, request.plan, directory);
+  assertSameCluster(state, request.spec, directory);
   const keys = await Promise.all(
     masters.map((master) => parseMasterKeys(master, definition.encryptionAtRest)),
   );
@@ -66,10 +66,10 @@ export async function rebuildAssets(
     },
     masters,
   );
-  const plan = await planRunningCluster(withVersions, state, masters, request);
-  const record = withSettings(withVersions, plan, masters, keys);
-  assertFixedSettings(record, plan, directory);
-  return { ...agreed, plan, record, before: state };
+  const spec = await runningClusterSpec(withVersions, state, masters, request);
+  const record = withSettings(withVersions, spec, masters, keys);
+  assertFixedSettings(record, spec, directory);
+  return { ...agreed, spec, record, before: state };
 }
 
 /** A clone of a Git repository knows the CA of its cluster, so there hakube need not believe the masters. */
@@ -88,12 +88,12 @@ async function assertSameCA(
 }
 
 /** Versions that the definition leaves out come from the record and the manifest, so this puts both into memory. */
-async function planRunningCluster(
+async function runningClusterSpec(
   record: ClusterRecord,
   { manifest, cluster }: AssetsState,
   masters: readonly MasterReport[],
-  { directory, planWith, ports }: RebuildRequest,
-): Promise<ClusterPlan> {
+  { directory, specWith, ports }: RebuildRequest,
+): Promise<ClusterSpec> {
   const files = new OverlayFiles(ports.files);
   await replaceRecord(files, directory, record);
   const { clusterName, clusterId, versions } = record;
@@ -117,5 +117,5 @@ async function planRunningCluster(
     new TextEncoder().encode(text),
     publicMode,
   );
-  return await planWith(files);
+  return await specWith(files);
 }

@@ -13,10 +13,10 @@ import { undefinedNodes } from "../../cluster/rules/node_rules.ts";
 import type { Work } from "../../cluster/rules/rule.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
-import { assetPaths } from "../../plan/plan.ts";
+import { ask, type Operation, type Plan, type Stage } from "../../operations/plan.ts";
+import { peerUrl } from "../../spec/etcd_environment.ts";
+import { assetPaths } from "../../spec/spec.ts";
 import { linesIf, quote, quoteAll } from "../../text.ts";
-import { ask, type Change, type Operation, type Stage } from "../../operations/change.ts";
 import { scriptsField } from "../../operations/planned_scripts.ts";
 import { recoveryStages } from "./recovery_stages.ts";
 
@@ -53,7 +53,7 @@ export function recoverAssets(pending: PendingAssets | undefined, keysOnly: bool
   return {
     installsKeys: true,
     knowsRecovery: true,
-    prepare: ({ plan }) => keysOnly ? [] : allNodes(plan.definition),
+    prepare: ({ spec }) => keysOnly ? [] : allNodes(spec.definition),
     plan: (cluster) => planRecovery(cluster, pending, keysOnly),
   };
 }
@@ -62,8 +62,8 @@ async function planRecovery(
   cluster: LiveCluster,
   pending: PendingAssets | undefined,
   keysOnly: boolean,
-): Promise<Change> {
-  const { plan: { definition: { clusterName } }, assets, runs: { failures } } = cluster;
+): Promise<Plan> {
+  const { spec: { definition: { clusterName } }, assets, runs: { failures } } = cluster;
   const [failure] = failures.values();
   if (cluster.masters.length === 0 && failure !== undefined) throw failure;
   const replacesCAs = !keysOnly && assets.clusterRecord?.recovery !== undefined;
@@ -126,7 +126,7 @@ function writingStage({ assets }: LiveCluster, { sources, copy, write }: Pending
 async function findMembers(
   cluster: LiveCluster,
 ): Promise<Record<"masters" | "objections" | "notes", string[]>> {
-  const { definition } = cluster.plan;
+  const { definition } = cluster.spec;
   const seen = await observe(cluster, { etcd, kubernetesNodes });
   const members = unlessDown(seen.etcd) ?? [];
   const masters = namesOf(
@@ -175,12 +175,12 @@ async function unfinishedRotations({ ports, assets }: LiveCluster): Promise<stri
 const keysOnlyHint =
   "the nodes still trust the lost keys; when etcd is healthy, run: hakube assets recover DEFINITION";
 
-function nextSteps({ plan }: LiveCluster, rotations: readonly string[]): string[] {
+function nextSteps({ spec }: LiveCluster, rotations: readonly string[]): string[] {
   return [
-    plan.definition.recipients.length > 0
+    spec.definition.recipients.length > 0
       ? "the assets are complete"
       : "the assets are complete; back them up: hakube assets export FILE",
-    plan.definition.pack === undefined
+    spec.definition.pack === undefined
       ? "to see whether the cluster matches its definition: hakube apply DEFINITION --dry-run"
       : "the mirrors on the masters need their new CA before a node can join: hakube apply DEFINITION",
     ...rotations.map((name) =>

@@ -7,9 +7,9 @@ import { correctedSettings } from "../../cluster/compare/correct_record.ts";
 import type { ComponentVersions } from "../../definition/known_releases.ts";
 import { compareVersions } from "../../definition/version.ts";
 import { PreconditionError } from "../../errors.ts";
-import { allReleases, networkProviders } from "../../plan/network/network_providers.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
+import { allReleases, networkProviders } from "../../spec/network/network_providers.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import type { MasterKeys } from "./master_keys.ts";
 import { givenConfiguration, type MasterReport } from "./read_masters.ts";
 
@@ -78,7 +78,7 @@ export function componentsInScript(script: string): ComponentVersions {
  */
 export function withSettings(
   record: ClusterRecord,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   masters: readonly MasterReport[],
   keys: readonly MasterKeys[],
 ): ClusterRecord {
@@ -86,8 +86,8 @@ export function withSettings(
     const cluster = master.settings.cluster || givenConfiguration(master);
     return [master.node.nodeName, { ...master.settings, cluster }];
   }));
-  const found = correctedSettings(record, plan, answers) ?? record;
-  const settings = { ...found.settings ?? clusterSettings(plan) };
+  const found = correctedSettings(record, spec, answers) ?? record;
+  const settings = { ...found.settings ?? clusterSettings(spec) };
   const hasKeys = keys.some(({ encryptionKeys }) => encryptionKeys.length > 0);
   if (!hasKeys && settings["encryptionAtRest"] !== false) {
     throw new PreconditionError(
@@ -103,7 +103,7 @@ export function withSettings(
   return {
     ...record,
     settings,
-    unfinished: settingChanges({ settings }, plan).length === 0
+    unfinished: settingChanges({ settings }, spec).length === 0
       ? record.unfinished
       : [...found.unfinished ?? []],
     encryption: !hasKeys || isEncrypted ? undefined : writers === 0 ? "accepted" : "used",

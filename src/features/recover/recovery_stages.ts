@@ -8,12 +8,12 @@ import { CAAssets } from "../../assets/rotate_cas.ts";
 import { SshKeyAssets } from "../../assets/rotate_ssh_keys.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import type { Work } from "../../cluster/rules/rule.ts";
-import { assetPaths, sshKeyPath } from "../../plan/plan.ts";
+import type { Stage } from "../../operations/plan.ts";
 import { newSnapshotPath, saveSnapshot } from "../../snapshots/take_snapshot.ts";
-import type { Stage } from "../../operations/change.ts";
 import { scriptsOf } from "../../operations/planned_scripts.ts";
 import type { OperationSequence } from "../../operations/sequence.ts";
 import { oneByOne } from "../../operations/stage_runs.ts";
+import { assetPaths, sshKeyPath } from "../../spec/spec.ts";
 
 /**
  * The stages that bring new assets to the nodes, without those that the record has as done.
@@ -66,9 +66,9 @@ function recordNextStage(
 
 function removalStage(cluster: LiveCluster, work: Work): Stage {
   const masters = work.nodes;
-  const { plan, assets, assets: { directory }, ports } = cluster;
-  const cas = plan.cas.filter(({ name }) => name !== "kubernetes");
-  const replaced = new CAAssets({ plan: { ...plan, cas }, directory, ports });
+  const { spec, assets, assets: { directory }, ports } = cluster;
+  const cas = spec.cas.filter(({ name }) => name !== "kubernetes");
+  const replaced = new CAAssets({ spec: { ...spec, cas }, directory, ports });
   return {
     title: "remove the lost CAs",
     alsoNeeds: [work],
@@ -93,12 +93,12 @@ function removalStage(cluster: LiveCluster, work: Work): Stage {
  * Whoever finds the lost assets could log in with their keys. Nobody else can use these, so they go at once. A node that
  * fails does not stop the recovery, and is left for the next run.
  */
-async function sshKeyStages({ plan, assets, ports }: LiveCluster): Promise<Stage[]> {
-  const keys = new SshKeyAssets(plan, assets.directory, ports);
+async function sshKeyStages({ spec, assets, ports }: LiveCluster): Promise<Stage[]> {
+  const keys = new SshKeyAssets(spec, assets.directory, ports);
   const nodes: string[] = [];
   for (const { nodeName, privateKey } of await keys.started()) {
     // Any other new key belongs to `hakube rotate ssh-keys`, which still needs the old one.
-    const current = await assets.readLine(sshKeyPath(plan.definition, nodeName));
+    const current = await assets.readLine(sshKeyPath(spec.definition, nodeName));
     if (current === privateKey.trimEnd()) nodes.push(nodeName);
   }
   const run = async (sequence: OperationSequence): Promise<void> => {

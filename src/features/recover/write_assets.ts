@@ -1,7 +1,6 @@
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { AssetsError } from "../../errors.ts";
-import { assetPaths, type CAName, type ClusterPlan, sshKeyPath } from "../../plan/plan.ts";
 import type { Files, Ports } from "../../ports.ts";
 import {
   assetInventory,
@@ -27,12 +26,13 @@ import { certificateToPem, createCA } from "../../assets/pki/x509_certificates.t
 import { keepSecrets, renderAssets } from "../../assets/render_assets.ts";
 import { assetScripts } from "../../assets/scripts/asset_scripts.ts";
 import { sshKeyComment } from "../../assets/shared_secrets.ts";
+import { assetPaths, type CAName, type ClusterSpec, sshKeyPath } from "../../spec/spec.ts";
 
 type AssetPorts = Pick<Ports, "files" | "clock" | "random">;
 
 /** What a running cluster contributes to new assets. */
 export interface RecoveredAssets {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   readonly record: ClusterRecord;
   /** Keys and certificates, by their path in the assets. */
   readonly files: ReadonlyMap<string, string>;
@@ -44,14 +44,14 @@ export interface RecoveredAssets {
 
 /** Whether the assets lack the record of their cluster, or a key that no render can create. */
 export async function areAssetsLost(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   directory: string,
   files: Files,
 ): Promise<boolean> {
   const { cluster, manifest } = await readAssetsState(files, directory);
   if (cluster === undefined || manifest === undefined || cluster.recovery === "assets") return true;
   // A new node in the definition has no key yet.
-  const sources = assetInventory(plan).filter(({ kind, path }) =>
+  const sources = assetInventory(spec).filter(({ kind, path }) =>
     kind === "source" && path in manifest.files
   );
   return (await Promise.all(sources.map(({ path }) => files.stat(join(directory, path))))).includes(
@@ -70,11 +70,11 @@ export async function writeRecoveredAssets(
   directory: string,
   ports: AssetPorts,
 ): Promise<string | undefined> {
-  const { plan } = recovered;
+  const { spec } = recovered;
   await ports.files.makeDirectory(directory, directoryMode);
   const copy = await writeSources(recovered, directory, ports);
-  const scripts = await assetScripts(plan, ports.files);
-  await renderAssets(plan, scripts, directory, ports, keepSecrets);
+  const scripts = await assetScripts(spec, ports.files);
+  await renderAssets(spec, scripts, directory, ports, keepSecrets);
   await amendRecord(ports, directory, () => ({ recovery: "snapshot" }));
   return copy && join(directory, copy);
 }
@@ -84,7 +84,7 @@ async function writeSources(
   directory: string,
   ports: AssetPorts,
 ): Promise<string | undefined> {
-  const { plan, record, before } = recovered;
+  const { spec, record, before } = recovered;
   const { files, clock } = ports;
   await using _lock = await lockAssets(files, directory);
   if (!isDeepStrictEqual(await readAssetsState(files, directory), before)) {
@@ -95,7 +95,7 @@ async function writeSources(
   const writer = new AssetWriter(files, directory);
   // First, so that Git never sees a key. The render adds the exceptions.
   await writer.put(assetPaths.gitignore, `${gitignoreTitle}\n*\n`, publicMode);
-  const inventory = assetInventory(plan);
+  const inventory = assetInventory(spec);
   const secrets = inventory.filter(({ mode }) => mode === secretMode).map(({ path }) => path);
   const kinds = await Promise.all(secrets.map((path) => writer.kindOf(path)));
   const hasSecrets = kinds.includes("file");
@@ -114,7 +114,7 @@ async function writeSources(
 }
 
 async function newKeys(
-  { plan, lostCAs }: RecoveredAssets,
+  { spec, lostCAs }: RecoveredAssets,
   ports: AssetPorts,
 ): Promise<Map<string, string>> {
   // Assets have this key even if their cluster does not encrypt its Secrets.
@@ -122,7 +122,7 @@ async function newKeys(
     assetPaths.encryptionKey,
     `${makeEncryptionKey(ports.random)}\n`,
   ]]);
-  for (const ca of plan.cas) {
+  for (const ca of spec.cas) {
     const lost = lostCAs[ca.name];
     if (lost === undefined) continue;
     const { certificate, keys } = await createCA(ca, ports);
@@ -130,9 +130,9 @@ async function newKeys(
     texts.set(ca.keyPath, key).set(newSecretPath(ca.keyPath), key)
       .set(ca.certificatePath, certificateToPem(certificate.toString("pem")) + lost);
   }
-  for (const { node: { nodeName } } of plan.nodes) {
-    const path = sshKeyPath(plan.definition, nodeName);
-    const comment = sshKeyComment(plan.definition, nodeName);
+  for (const { node: { nodeName } } of spec.nodes) {
+    const path = sshKeyPath(spec.definition, nodeName);
+    const comment = sshKeyComment(spec.definition, nodeName);
     const key = createEd25519KeyFile(ports.random.bytes(32), comment);
     texts.set(path, key).set(newSecretPath(path), key).set(
       `${path}.pub`,

@@ -14,10 +14,10 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { readAgainHint, UnreadableError } from "../../cluster/required_facts.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
-import { addonHelm } from "../../plan/addons/addon_downloads.ts";
 import type { UserSecrets } from "../../runs/bundle.ts";
 import { createSecretMask } from "../../runs/secret_mask.ts";
-import type { Stage } from "../change.ts";
+import { addonHelm } from "../../spec/addons/addon_downloads.ts";
+import type { Stage } from "../plan.ts";
 import { anyMaster } from "../sequence.ts";
 import {
   describePlan,
@@ -85,9 +85,9 @@ export async function planAddons(
   masters: readonly string[],
   choices: AddonChoices = {},
 ): Promise<AddonsPlan> {
-  const { plan: { definition }, assets, userSecrets, runs } = cluster;
+  const { spec: { definition }, assets, userSecrets, runs } = cluster;
   if (!choices.removesAddons && !mayHaveAddons(definition, assets.clusterRecord)) return noAddons;
-  const planWith = async (master?: AddonsMaster): Promise<AddonsPlan> => {
+  const specWith = async (master?: AddonsMaster): Promise<AddonsPlan> => {
     const plan = await decideAddons(
       { definition, userSecrets, editedFiles: assets.edited },
       master,
@@ -111,10 +111,10 @@ export async function planAddons(
     if (installed === undefined) continue;
     const bundle = (names: readonly string[]): Promise<Uint8Array> =>
       runs.bundle(node.nodeName, "addons", { names: names.join(" ") });
-    return await planWith({ session, installed, bundle });
+    return await specWith({ session, installed, bundle });
   }
   if (choices.mustRead) throw new UnreadableError("the add-ons could not be read", [readAgainHint]);
-  return await planWith();
+  return await specWith();
 }
 
 /** What is on this computer. */

@@ -7,11 +7,11 @@ import { lostWorkerHints } from "../../cluster/lost_workers.ts";
 import { blameUnreachable } from "../../cluster/preconditions.ts";
 import { inSettings } from "../../cluster/compare/difference.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
-import { ask, type Change, type Operation } from "../change.ts";
 import { withDrainForecast } from "../drain_forecast.ts";
 import { endInheritedSettings } from "../../earlier/inherited.ts";
 import { assertScriptsCanRun } from "../../earlier/clusters.ts";
 import { install } from "../install/install.ts";
+import { ask, type Operation, type Plan } from "../plan.ts";
 import { remainingProblems } from "../planner/check_tasks.ts";
 import { correctSettings, findTasks, planTasks } from "../planner/plan_tasks.ts";
 import type { ChangeRequest, ComparedSituation, Situation } from "../planner/situation.ts";
@@ -25,13 +25,13 @@ export function apply(request: ChangeRequest): Operation {
   const first = install({ ...request, names: [], allowPartial: false });
   return {
     ...first,
-    async prepare({ plan, assets }) {
-      await assertScriptsCanRun(plan, assets);
-      return allNodes(plan.definition);
+    async prepare({ spec, assets }) {
+      await assertScriptsCanRun(spec, assets);
+      return allNodes(spec.definition);
     },
     plan(cluster) {
       if (cluster.assets.clusterRecord === undefined) return first.plan(cluster);
-      const nodes = allNodes(cluster.plan.definition);
+      const nodes = allNodes(cluster.spec.definition);
       const opensFirewall = request.opensFirewall === true ||
         cluster.assets.clusterRecord.opensFirewall === true;
       return blameUnreachable(
@@ -39,13 +39,13 @@ export function apply(request: ChangeRequest): Operation {
         nodes,
         () => planApply(cluster, { ...request, opensFirewall }),
       )
-        .then((change) => withDrainForecast(cluster, change));
+        .then((plan) => withDrainForecast(cluster, plan));
     },
   };
 }
 
-async function planApply(cluster: LiveCluster, request: ChangeRequest): Promise<Change> {
-  const nodes = allNodes(cluster.plan.definition);
+async function planApply(cluster: LiveCluster, request: ChangeRequest): Promise<Plan> {
+  const nodes = allNodes(cluster.spec.definition);
   const situation = await findTasks(cluster, request, {
     installsNodes: true,
     nodes: () => nodes,
@@ -87,9 +87,9 @@ async function correctRecord(
   situation: ComparedSituation,
 ): Promise<void> {
   const { cluster, compared, compared: { request } } = situation;
-  const { plan, assets, ports } = cluster;
+  const { spec, assets, ports } = cluster;
   await correctSettings(situation);
-  await recordTaints(ports, assets, plan.definition);
+  await recordTaints(ports, assets, spec.definition);
   if (request.opensFirewall) await recordOpenFirewall(ports, assets.directory);
   const hasEdits = inSettings(compared.differences).some(({ isManual }) => isManual);
   // A node that is off may have settings that nobody has seen yet.

@@ -26,7 +26,7 @@ export async function assertAllInEffect(
     (removesSettings || !(one.repair === "settings" && one.isManual))
   );
   if (left.length === 0) return;
-  const { clusterName } = cluster.plan.definition;
+  const { clusterName } = cluster.spec.definition;
   throw new PreconditionError(
     `all stages have run, but "${clusterName}" still differs from its definition`,
     [
@@ -41,10 +41,10 @@ const attempts = 3;
 const pauseSeconds = 3;
 
 async function readDifferences(cluster: LiveCluster): Promise<Difference[]> {
-  const { plan, assets, userSecrets, runs, ports, stop } = cluster;
+  const { spec, assets, userSecrets, runs, ports, stop } = cluster;
   for (let attempt = 1;; attempt++) {
     const observed = await observe(cluster, inEffect);
-    const differences = await compareCluster(plan, observed, assets, userSecrets);
+    const differences = await compareCluster(spec, observed, assets, userSecrets);
     const unread = [
       ...Object.values<unknown>(observed).filter(isUnreadable).map(describeUnreadable),
       ...[...observed.failures].filter(([name]) => !runs.failures.has(name)).map((
@@ -57,7 +57,7 @@ async function readDifferences(cluster: LiveCluster): Promise<Difference[]> {
     if (unread.length === 0) return differences;
     if (attempt === attempts) {
       throw new PreconditionError(
-        `all stages have run, but hakube cannot tell whether "${plan.definition.clusterName}" matches its definition`,
+        `all stages have run, but hakube cannot tell whether "${spec.definition.clusterName}" matches its definition`,
         [...unread.slice(0, 20), "to check again: hakube apply DEFINITION"],
       );
     }

@@ -8,10 +8,10 @@ import {
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { linesIf } from "../../text.ts";
 import { addonsField } from "../addons/addons.ts";
-import type { Change } from "../change.ts";
 import { drainForecastFields } from "../drain_forecast.ts";
 import { repairsMeaning } from "../etcd/repair_restored.ts";
 import { comparisonHint } from "../install/install_plan.ts";
+import type { Plan } from "../plan.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import type { ComparedSituation } from "../planner/situation.ts";
 import { describeChanges, settingFields } from "../settings/settings.ts";
@@ -56,17 +56,17 @@ export const applyPlanDocument = jsonDocument("ApplyPlan", {
 export function describeApply(
   situation: ComparedSituation,
   isDone: boolean,
-): Pick<Change, "document" | "heading" | "notes" | "hints"> {
-  const { cluster: { plan, assets, runs, pendingFiles }, compared, differences } = situation;
+): Pick<Plan, "document" | "heading" | "notes" | "hints"> {
+  const { cluster: { spec, assets, runs, pendingFiles }, compared, differences } = situation;
   const { missing, changedScripts, otherScripts, upgrade, postponed } = differences;
   const extra = differences.extra.map(({ name }) => name);
   const document: DocumentFields<typeof applyPlanDocument> = {
     kind: "ApplyPlan",
-    clusterName: plan.definition.clusterName,
+    clusterName: spec.definition.clusterName,
     render: pendingFiles,
     install: missing,
     repairs: assets.clusterRecord?.repairs ?? [],
-    settings: describeChanges(compared.settings, plan),
+    settings: describeChanges(compared.settings, spec),
     differences: compared.differences.map(differenceFields),
     upgrade,
     postponed,
@@ -81,12 +81,12 @@ export function describeApply(
     heading: isDone ? idleHeading(situation) : undefined,
     notes: [
       ...(compared.request.removesNodes ? [] : differences.extra).map(describeExtra),
-      ...(plan.definition.recipients.length > 0 && differences.extra.some(({ isReady }) => isReady)
+      ...(spec.definition.recipients.length > 0 && differences.extra.some(({ isReady }) => isReady)
         ? ["if a colleague has added nodes, get their definition first: git pull"]
         : []),
     ],
     hints: [
-      ...pendingFiles.length > 0 ? [] : comparisonHint(otherScripts.length, plan.nodes.length),
+      ...pendingFiles.length > 0 ? [] : comparisonHint(otherScripts.length, spec.nodes.length),
       ...firewallHints(situation),
       ...upgradeHints(situation),
     ],
@@ -102,9 +102,9 @@ function idleHeading(
     : "the nodes that answered match the definition";
 }
 
-function upgradeHints({ cluster: { plan, assets }, differences }: ComparedSituation): string[] {
+function upgradeHints({ cluster: { spec, assets }, differences }: ComparedSituation): string[] {
   const hasBegun = versionKeys.every((key) =>
-    assets.clusterRecord?.lastUpgrade?.to[key] === plan.definition[key]
+    assets.clusterRecord?.lastUpgrade?.to[key] === spec.definition[key]
   );
   return [
     ...remainingHint(differences.postponed ?? []),

@@ -8,9 +8,9 @@ import { etcd } from "../../cluster/facts/facts.ts";
 import { required } from "../../cluster/required_facts.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
-import { ask, type Change, type Operation, type Stage } from "../change.ts";
+import { peerUrl } from "../../spec/etcd_environment.ts";
 import { waitUntilAllowed } from "../check_work.ts";
+import { ask, type Operation, type Plan, type Stage } from "../plan.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import { oneByOne } from "../stage_runs.ts";
 
@@ -40,7 +40,7 @@ export function defrag(): Operation {
       assertClusterInstalled(cluster);
       return [];
     },
-    plan: async (cluster) => defragChange(cluster, await planNow(cluster)),
+    plan: async (cluster) => defragPlan(cluster, await planNow(cluster)),
   };
 }
 
@@ -48,7 +48,7 @@ async function planNow(cluster: LiveCluster): Promise<DefragPlan> {
   const [failure] = cluster.runs.failures.values();
   if (failure !== undefined) throw failure;
   const seen = await observe(cluster, { etcd });
-  return planDefrag(cluster.plan.definition.masters, required(seen.etcd));
+  return planDefrag(cluster.spec.definition.masters, required(seen.etcd));
 }
 
 /** Puts the members in order. The leader is last, because its pause affects all others. */
@@ -68,28 +68,28 @@ export function planDefrag(
   };
 }
 
-function defragChange(cluster: LiveCluster, plan: DefragPlan): Change {
-  const { clusterName } = cluster.plan.definition;
+function defragPlan(cluster: LiveCluster, fields: DefragPlan): Plan {
+  const { clusterName } = cluster.spec.definition;
   const document: DocumentFields<typeof defragPlanDocument> = {
     kind: "DefragPlan",
     clusterName,
-    ...plan,
+    ...fields,
   };
-  const first = plan.members.slice(0, 1).map(({ node }) => node);
-  let after = plan;
+  const first = fields.members.slice(0, 1).map(({ node }) => node);
+  let after = fields;
   return {
     document,
     stages: [
-      ...(plan.isFull
+      ...(fields.isFull
         ? [stage("delete old revisions, because etcd is full", "compact", first)]
         : []),
       stage(
         "defragment one master after another",
         "defrag",
-        plan.members.map(({ node }) => node),
-        sizes(plan),
+        fields.members.map(({ node }) => node),
+        sizes(fields),
       ),
-      ...(plan.isFull ? [stage("allow changes again", "disarm", first)] : []),
+      ...(fields.isFull ? [stage("allow changes again", "disarm", first)] : []),
     ],
     notes: ["while a member is defragmented, the API server on its master does not answer"],
     confirmation: ask("Defragment etcd?"),

@@ -9,7 +9,7 @@ import {
   examineSnapshot,
 } from "../../snapshots/examine_snapshot.ts";
 import { AssetsError, PreconditionError } from "../../errors.ts";
-import type { EncryptionKey } from "../../plan/secret_documents.ts";
+import type { EncryptionKey } from "../../spec/secret_documents.ts";
 import { neededRepairs } from "./repair_restored.ts";
 
 /** How a restore makes a snapshot fit the cluster. */
@@ -29,7 +29,7 @@ export interface RepairPlan {
  */
 export async function planRepairs(
   file: string,
-  cluster: Pick<LoadedCluster, "plan" | "assets">,
+  cluster: Pick<LoadedCluster, "spec" | "assets">,
   ports: WorkContext["ports"],
 ): Promise<RepairPlan | undefined> {
   const examined = await examineSnapshot(file, cluster, ports);
@@ -44,7 +44,7 @@ export async function planRepairs(
     throw new PreconditionError(`${file} cannot be restored: ${lack.problem}`, lack.hints);
   }
   const needsApply = differences.settings.length > 0 &&
-    hasOtherSettings(cluster.assets.clusterRecord ?? {}, cluster.plan);
+    hasOtherSettings(cluster.assets.clusterRecord ?? {}, cluster.spec);
   const used = new Set([...contents.secrets.values()].flatMap(({ key }) => key ?? []));
   return {
     differences,
@@ -65,13 +65,13 @@ export function keepsOldAddress(
 /** Changes the assets before anything stops: the masters get the old keys with them, and any command can finish. */
 export async function prepareRepairs(
   { oldKeys, repairs, leftToApply }: RepairPlan,
-  { plan, assets, ports }: Pick<LiveCluster, "plan" | "assets" | "ports">,
+  { spec, assets, ports }: Pick<LiveCluster, "spec" | "assets" | "ports">,
 ): Promise<void> {
   const { directory, clusterRecord } = assets;
   const all = [...new Set([...clusterRecord?.repairs ?? [], ...repairs])];
   await assets.change(async () => {
     await recordRepairs(ports, directory, all, leftToApply);
     if (oldKeys.length === 0) return;
-    await new EncryptionKeyAssets({ plan, directory, ports }).addKeys(oldKeys);
+    await new EncryptionKeyAssets({ spec, directory, ports }).addKeys(oldKeys);
   });
 }

@@ -1,6 +1,6 @@
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { allNodes, type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
-import { findNetworkProvider } from "../../plan/network/network_providers.ts";
+import { findNetworkProvider } from "../../spec/network/network_providers.ts";
 import type { OperationSequence } from "../sequence.ts";
 
 /** Kubernetes gives a node its range of pod addresses when the node joins, so a snapshot can have other ranges. */
@@ -14,7 +14,7 @@ export function movesPodRanges(definition: ClusterDefinition): boolean {
 }
 
 /** Names of the nodes whose range hakube checks. A node that is off gets the right one when it boots. */
-export function podRangeNodes({ plan: { definition }, runs }: LiveCluster): string[] {
+export function podRangeNodes({ spec: { definition }, runs }: LiveCluster): string[] {
   if (!movesPodRanges(definition)) return [];
   return namesOf(allNodes(definition)).filter((name) => runs.nodes.has(name));
 }

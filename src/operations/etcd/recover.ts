@@ -17,7 +17,7 @@ import { PreconditionError, UsageError } from "../../errors.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { assertCertificatesValid, type ConnectedNode } from "../../runs/connect_nodes.ts";
 import { makeIgnoredDirectory } from "../../runs/follow_run.ts";
-import type { Change, Operation } from "../change.ts";
+import type { Operation, Plan } from "../plan.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 import type { MasterClaims } from "./master_claims.ts";
@@ -62,12 +62,12 @@ export function recover({ master, takeOver }: RecoverRequest): Operation {
     rescues: true,
     prepare(cluster) {
       assertClusterInstalled(cluster);
-      if (selectNode(cluster.plan, master).role === "master") {
-        return cluster.plan.definition.workers;
+      if (selectNode(cluster.spec, master).role === "master") {
+        return cluster.spec.definition.workers;
       }
       throw new UsageError(`"${master}" is a worker and has no etcd data`, ["name a master"]);
     },
-    plan: async (cluster) => recoveryChange(cluster, await planRecovery(cluster, master, takeOver)),
+    plan: async (cluster) => recoveryPlan(cluster, await planRecovery(cluster, master, takeOver)),
   };
 }
 
@@ -132,8 +132,8 @@ function assertQuorumLost(members: readonly EtcdMember[]): void {
   );
 }
 
-function recoveryChange(cluster: LiveCluster, recovery: Recovery): Change {
-  const { clusterName, masters, workers } = cluster.plan.definition;
+function recoveryPlan(cluster: LiveCluster, recovery: Recovery): Plan {
+  const { clusterName, masters, workers } = cluster.spec.definition;
   const { survivor, inputs, claims, snapshot } = recovery;
   const data = { revisions: claims.revisions, snapshot, backupDirectory: backupDirectory(inputs) };
   const document = recoveryFields(cluster, survivor.node.nodeName, data);
@@ -187,7 +187,7 @@ async function saveData(
   path: string,
 ): Promise<void> {
   const { files, clock } = cluster.ports;
-  const { clusterName, kubernetesVersion } = cluster.plan.definition;
+  const { clusterName, kubernetesVersion } = cluster.spec.definition;
   const { nodeName } = survivor.node;
   await makeIgnoredDirectory(files, dirname(path));
   await using session = await SnapshotSession.open(survivor.connection, claims.program, nodeName);
@@ -210,7 +210,7 @@ async function saveData(
 
 /** Describes a recovery from this master, as JSON. */
 export function recoveryFields(
-  { plan: { definition }, runs }: Pick<LiveCluster, "plan"> & {
+  { spec: { definition }, runs }: Pick<LiveCluster, "spec"> & {
     readonly runs: { readonly nodes: ReadonlyMap<string, unknown> };
   },
   master: string,

@@ -4,7 +4,7 @@ import { findReadyMasters } from "../../cluster/coordinator.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import type { SnapshotDifferences } from "../../snapshots/compare_snapshot.ts";
 import { type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
-import type { Stage } from "../change.ts";
+import type { Stage } from "../plan.ts";
 import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { movesPodRanges, podRangeNodes, podRangeRepair, restorePodRanges } from "./pod_ranges.ts";
@@ -79,11 +79,11 @@ export async function finishRestore(
   cluster: LiveCluster,
   bare: readonly string[] = [],
 ): Promise<void> {
-  const { plan, assets, ports } = cluster;
+  const { spec, assets, ports } = cluster;
   const { directory, clusterRecord } = assets;
-  const encryption = new EncryptionKeyAssets({ plan, directory, ports });
+  const encryption = new EncryptionKeyAssets({ spec, directory, ports });
   await repairRestored(sequence, clusterRecord?.repairs ?? [], {
-    masters: namesOf(plan.definition.masters).filter((name) => !bare.includes(name)),
+    masters: namesOf(spec.definition.masters).filter((name) => !bare.includes(name)),
     keyName: (await encryption.keys())[0]?.name ?? "",
     dropOldKeys: () => assets.change(() => encryption.dropOldKeys()),
   });
@@ -92,8 +92,8 @@ export async function finishRestore(
 }
 
 /** Leaves {@link finishRestore} to the command that creates the control plane, even if the data needs no repair. */
-export async function finishRestoreLater({ plan, assets, ports }: LiveCluster): Promise<void> {
-  if (!movesPodRanges(plan.definition)) return;
+export async function finishRestoreLater({ spec, assets, ports }: LiveCluster): Promise<void> {
+  if (!movesPodRanges(spec.definition)) return;
   const repairs = new Set(assets.clusterRecord?.repairs).add(podRangeRepair);
   await recordRepairs(ports, assets.directory, [...repairs]);
 }
@@ -105,7 +105,7 @@ export async function finishRestoreLater({ plan, assets, ports }: LiveCluster): 
  */
 export function repairStages(cluster: LiveCluster, options: { onlyIfReady: boolean }): Stage[] {
   const repairs = cluster.assets.clusterRecord?.repairs ?? [];
-  const { definition } = cluster.plan;
+  const { definition } = cluster.spec;
   const masters = namesOf(definition.masters);
   const nodes = [...new Set([...masters, ...podRangeNodes(cluster)])];
   const run = async (sequence: OperationSequence): Promise<void> => {

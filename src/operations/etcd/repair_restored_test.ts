@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
-import { planCluster } from "../../plan/plan_cluster.ts";
+import { clusterSpec } from "../../spec/cluster_spec.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { compareSnapshot } from "../../snapshots/compare_snapshot.ts";
 import { neededRepairs, repairRestored } from "./repair_restored.ts";
@@ -10,7 +10,7 @@ async function operationsAfter(...keys: readonly string[]): Promise<string[]> {
   const differences = compareSnapshot(
     { objects: new Set(keys), secrets: new Map(), configMaps: new Map(), dataBytes: 0, alarms: [] },
     {
-      plan: planCluster(resolvedDefinition()),
+      spec: clusterSpec(resolvedDefinition()),
       keyNames: ["key1"],
       encrypts: true,
       ca: "",

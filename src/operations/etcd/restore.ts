@@ -30,7 +30,7 @@ import {
   InterruptedError,
   unreachableMastersError,
 } from "../../errors.ts";
-import type { Change, Operation, Stage } from "../change.ts";
+import type { Operation, Plan, Stage } from "../plan.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { planPackService } from "../serve_pack.ts";
 import { type Run, scriptsIn } from "../stage_runs.ts";
@@ -79,7 +79,7 @@ export function restore(request: RestoreRequest): Operation {
     rescues: true,
     installsKeys: true,
     async prepare(cluster, ports) {
-      const { definition } = cluster.plan;
+      const { definition } = cluster.spec;
       assertClusterInstalled(cluster);
       await assertNoExpiredCertificates(cluster, ports.clock.now());
       if (!isInBucket(file, definition)) {
@@ -93,10 +93,10 @@ export function restore(request: RestoreRequest): Operation {
       const download = () => fetchSnapshot(cluster.snapshotDirectory, file, access);
       const snapshot = local ?? await checkSnapshot(await download(), cluster, request);
       const planned = await planData(cluster, snapshot, request.takeOver);
-      const change = restoreChange(cluster, planned);
+      const plan = restorePlan(cluster, planned);
       // Other masters have their programs, so their restore must not depend on the pack.
-      if (planned.bare.length === 0) return change;
-      return { ...change, stages: [...(await planPackService(cluster)).stages, ...change.stages] };
+      if (planned.bare.length === 0) return plan;
+      return { ...plan, stages: [...(await planPackService(cluster)).stages, ...plan.stages] };
     },
   };
 }
@@ -118,7 +118,7 @@ export async function planData(
   takeOver: boolean,
   rollback?: Run,
 ): Promise<PlannedRestore> {
-  const { masters } = cluster.plan.definition;
+  const { masters } = cluster.spec.definition;
   // An interrupted restore may still be running. Plan from the state that it leaves.
   await refreshGreetings(cluster);
   const bare = namesOf(masters).filter((name) =>
@@ -142,12 +142,12 @@ export async function planData(
 }
 
 /** Makes the stage, and what the user reads about it. @param purpose of a restore that is part of a rollback */
-export function restoreChange(
+export function restorePlan(
   cluster: LiveCluster,
   planned: PlannedRestore,
   purpose: Pick<Stage, "title" | "details" | "after"> = { title: "restore etcd", details: [] },
-): Change {
-  const { definition } = cluster.plan;
+): Plan {
+  const { definition } = cluster.spec;
   const { snapshot, claims, inputs, bare } = planned;
   const { resumed } = claims;
   const summary = { definition, snapshot, resumed, backupDirectory: backupDirectory(inputs) };
@@ -192,7 +192,7 @@ async function replaceData(
   cluster: LiveCluster,
   { snapshot, claims, inputs, rollback }: PlannedRestore,
 ): Promise<RestoreResult> {
-  const { masters, workers } = cluster.plan.definition;
+  const { masters, workers } = cluster.spec.definition;
   await uploadSnapshot(cluster, snapshot, inputs);
   if (snapshot.fit !== undefined) await prepareRepairs(snapshot.fit, cluster);
   const nodes = { masters: namesOf(masters), workers: namesOf(workers) };
@@ -204,10 +204,10 @@ async function replaceData(
  * @throws AssetsError
  */
 export async function assertNoExpiredCertificates(
-  { plan, assets }: Pick<LoadedCluster, "plan" | "assets">,
+  { spec, assets }: Pick<LoadedCluster, "spec" | "assets">,
   now: Date,
 ): Promise<void> {
-  const expired = (await expiringCertificates(plan, assets, now))
+  const expired = (await expiringCertificates(spec, assets, now))
     .filter(({ daysLeft }) => daysLeft < 0);
   if (expired.length === 0) return;
   const paths = expired.map(({ path }) => path).join(", ");
@@ -219,7 +219,7 @@ export async function assertNoExpiredCertificates(
 /** A decrypted copy has all Secrets of the cluster, so it exists only during this check. */
 export async function checkSnapshot(
   path: string,
-  cluster: Pick<LoadedCluster, "plan" | "assets"> & Pick<WorkContext, "ports">,
+  cluster: Pick<LoadedCluster, "spec" | "assets"> & Pick<WorkContext, "ports">,
   request: Omit<RestoreRequest, "file">,
 ): Promise<FittedSnapshot> {
   const { ports } = cluster;
@@ -236,8 +236,8 @@ export async function checkSnapshot(
 }
 
 /** A master that keeps its old data would diverge from the others. */
-function assertAllMastersConnected({ runs, plan }: LiveCluster): void {
-  const masters = new Set(namesOf(plan.definition.masters));
+function assertAllMastersConnected({ runs, spec }: LiveCluster): void {
+  const masters = new Set(namesOf(spec.definition.masters));
   const failures = [...runs.failures].filter(([name]) => masters.has(name));
   if (failures.length === 0) return;
   const hint = "a restore needs all masters; if some are lost for good, remove them from the " +

@@ -1,6 +1,6 @@
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
 import type { Claim } from "../../runs/launcher.ts";
+import { peerUrl } from "../../spec/etcd_environment.ts";
 import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
 import { OperationSequence } from "../sequence.ts";
 import { type Run, runInOrder } from "../stage_runs.ts";

@@ -3,9 +3,9 @@ import { describeDifferences, describeKubernetes } from "../../snapshots/compare
 import { differencesSchema, fileFields, originFields } from "../../snapshots/snapshot_fields.ts";
 import { recordPath, type SnapshotRecord } from "../../snapshots/snapshot_record.ts";
 import { type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
+import { findNetworkProvider } from "../../spec/network/network_providers.ts";
 import { formatCount, linesIf } from "../../text.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
-import { findNetworkProvider } from "../../plan/network/network_providers.ts";
 import type { Claim } from "../../runs/launcher.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import { keepsOldAddress, type RepairPlan } from "./plan_repairs.ts";

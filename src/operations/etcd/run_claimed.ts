@@ -18,7 +18,7 @@ export async function planClaims(
 ): Promise<MasterClaims> {
   const { ports, startedBy } = cluster;
   return await MasterClaims.plan(cluster.masters, {
-    clusterName: cluster.plan.definition.clusterName,
+    clusterName: cluster.spec.definition.clusterName,
     operation,
     startedBy,
     takeOver,

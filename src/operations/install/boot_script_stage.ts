@@ -5,8 +5,8 @@ import { answersTo, kubernetesNodes } from "../../cluster/facts/facts.ts";
 import { parsePairs } from "../../cluster/facts/master_state.ts";
 import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { InterruptedError } from "../../errors.ts";
-import type { Stage } from "../change.ts";
 import { nodesWithUncheckedRange, restorePodRanges } from "../etcd/pod_ranges.ts";
+import type { Stage } from "../plan.ts";
 import { scriptsOf } from "../planned_scripts.ts";
 import { anyMaster, OperationSequence } from "../sequence.ts";
 import { hasEtcdSettings } from "../upgrade/installed_versions.ts";
@@ -37,7 +37,7 @@ export async function bootScriptStage(
   nodes: readonly NodeDefinition[],
   { title, reasons = [], planned, postponed, isLastForWorkers = false, retry }: BootScriptOptions,
 ): Promise<Stage> {
-  const { plan, assets: { directory } } = cluster;
+  const { spec, assets: { directory } } = cluster;
   const known = planned ?? { inProgress: [], changed: [] };
   const mayReturn = planned === undefined || planned.bootstrap.returning !== undefined;
   const restored = nodesWithUncheckedRange(cluster);
@@ -49,7 +49,7 @@ export async function bootScriptStage(
     const beforeFinalSteps = (): Promise<void> => restorePodRanges(ranges, restored, cluster.say);
     const outcomes = await installation.run({ turns, isLastForWorkers, beforeFinalSteps });
     sequence.add(...outcomes, ...ranges.outcomes);
-    await recordTaints(cluster.ports, cluster.assets, plan.definition);
+    await recordTaints(cluster.ports, cluster.assets, spec.definition);
     if (sequence.failed !== undefined || !installation.clusterPhaseSkipped) return;
     throw new InterruptedError("stopped before the final steps, which configure the cluster", [
       "run the same command again to finish",
@@ -67,13 +67,13 @@ export async function bootScriptStage(
     details: [
       ...reasons,
       ...await describeRestarts(cluster, described),
-      ...describeScripts(plan, nodes, known, directory),
+      ...describeScripts(spec, nodes, known, directory),
     ],
     effects: namesOf(nodes).map((node) => ({ kind: "join", node })),
     // Without a check, the nodes are not asked again, so hakube can still attach to runs in progress.
     ...planned === undefined && { check },
     ...nodes.length > 0 &&
-      { document: async () => installPlanFields(plan, nodes, await current(), directory) },
+      { document: async () => installPlanFields(spec, nodes, await current(), directory) },
     retry,
     runs: {
       nodes: nodes.length === 0 ? [anyMaster] : [...new Set([...namesOf(nodes), ...restored])],
@@ -97,7 +97,7 @@ export async function planInstallation(
     postponed,
     onEvent: cluster.show,
   });
-  const { plan, assets: { clusterRecord } } = cluster;
+  const { spec, assets: { clusterRecord } } = cluster;
   if (clusterRecord === undefined) return installation;
   if (namesOf(nodes).some((name) => cluster.runs.nodes.get(name)?.greeting.joined)) {
     installation.observed = await observe(cluster, { kubernetesNodes });
@@ -113,8 +113,8 @@ export async function planInstallation(
   );
   const outdated = [...answers].filter(([name, { etcdFiles }]) => {
     const files = parsePairs(etcdFiles, " ");
-    return !hasEtcdSettings(plan, name, (path) => files.find(([, file]) => file === path)?.[0]);
+    return !hasEtcdSettings(spec, name, (path) => files.find(([, file]) => file === path)?.[0]);
   });
-  assertNoUpdate(plan.definition.clusterName, outdated.map(([name]) => name), []);
+  assertNoUpdate(spec.definition.clusterName, outdated.map(([name]) => name), []);
   return installation;
 }

@@ -8,7 +8,7 @@ import { preflightInputs, runPreflight } from "../../preflight/preflight.ts";
 import { type CheckId, checkIds } from "../../preflight/preflight_checks.ts";
 import { openPreflight } from "../../preflight/preflight_protocol.ts";
 import { ignoredChecks, type PreflightReport } from "../../preflight/preflight_report.ts";
-import type { Stage } from "../change.ts";
+import type { Stage } from "../plan.ts";
 
 /** What the user has decided about the preflight checks. */
 export interface PreflightChoices {
@@ -24,7 +24,7 @@ export interface PreflightChoices {
  * @returns undefined if all checks are ignored
  */
 export async function quickPreflight(
-  { plan: { definition }, assets, runs, userSecrets, ports, concurrency }: LiveCluster,
+  { spec: { definition }, assets, runs, userSecrets, ports, concurrency }: LiveCluster,
   nodes: readonly NodeDefinition[],
   choices: PreflightChoices & { readonly pack?: PackSupport | undefined },
   upgraded: readonly string[] = [],
@@ -55,7 +55,7 @@ export async function quickPreflight(
 
 /** Adds the rules that the firewalls of the nodes lack. It throws a PreconditionError when a firewall refuses a rule. */
 export function firewallStage(
-  { plan: { definition }, runs, concurrency, say }: LiveCluster,
+  { spec: { definition }, runs, concurrency, say }: LiveCluster,
   nodes: readonly NodeDefinition[],
 ): Stage {
   const open = async (node: NodeDefinition, program: string): Promise<void> => {

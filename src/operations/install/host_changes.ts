@@ -2,15 +2,15 @@ import { sha256 } from "../../assets/digest.ts";
 import { findEntry } from "../../cluster/compare/compare_host.ts";
 import type { NodeInEffect } from "../../cluster/facts/node_in_effect.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
-import { hostEntries, type HostEntry } from "../../plan/steps/host_settings.ts";
-import type { NodePlan } from "../../plan/plan.ts";
 import type { HostSettings } from "../../definition/host_settings.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
+import type { NodeSpec } from "../../spec/spec.ts";
+import { hostEntries, type HostEntry } from "../../spec/steps/host_settings.ts";
 
 /** Describes what the key `host` and the hooks will change on a node that has joined. One node tries these first. */
 export function hostChanges(
   definition: ClusterDefinition,
-  { node: { host } }: NodePlan,
+  { node: { host } }: NodeSpec,
   found: NodeInEffect,
 ): string[] {
   const wanted = hostEntries(host);

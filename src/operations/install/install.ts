@@ -8,7 +8,7 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { selectNodes } from "../../cluster/select_nodes.ts";
 import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { UsageError } from "../../errors.ts";
-import { ask, type Change, type Operation } from "../change.ts";
+import { ask, type Operation, type Plan } from "../plan.ts";
 import { type Differences, noDifferences } from "../planner/differences.ts";
 import { orderTasks } from "../planner/order_tasks.ts";
 import { planTasks } from "../planner/plan_tasks.ts";
@@ -43,25 +43,25 @@ export function install(request: InstallRequest): Operation {
   return {
     installsKeys: true,
     appliesAddons: request.names.length === 0,
-    async prepare({ plan, assets }) {
-      await assertScriptsCanRun(plan, assets);
-      assertSameAddress(assets.clusterRecord ?? {}, plan);
-      return selectNodes(plan, request.names);
+    async prepare({ spec, assets }) {
+      await assertScriptsCanRun(spec, assets);
+      assertSameAddress(assets.clusterRecord ?? {}, spec);
+      return selectNodes(spec, request.names);
     },
     plan: (cluster) => planInstall(cluster, request),
   };
 }
 
-async function planInstall(cluster: LiveCluster, request: InstallRequest): Promise<Change> {
-  const { plan, assets, assets: { clusterRecord: before } } = cluster;
-  const chosen = selectNodes(plan, request.names);
+async function planInstall(cluster: LiveCluster, request: InstallRequest): Promise<Plan> {
+  const { spec, assets, assets: { clusterRecord: before } } = cluster;
+  const chosen = selectNodes(spec, request.names);
   const [installation] = await Promise.all([
     planInstallation(cluster, chosen, request.allowPartial),
     // Loading the CA takes a moment, which hakube has while it waits for the masters. The runs report a damaged one.
     readKubernetesCA(assets).catch(() => {}),
   ]);
   const { bootstrap, changed, joiningMasters } = installation;
-  if (joiningMasters.length > 0) assertSameApiServerFiles(before ?? {}, plan);
+  if (joiningMasters.length > 0) assertSameApiServerFiles(before ?? {}, spec);
   const differences = await findScripts(cluster, chosen, joiningMasters);
   const tasks = orderTasks(differences, false).filter(({ kind }) =>
     kind === "addons"
@@ -76,20 +76,20 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
     tasks,
     installation,
   });
-  const leftOut = describeChanges(before ?? {}, plan);
+  const leftOut = describeChanges(before ?? {}, spec);
   return {
     ...planned,
     document: {
-      ...installPlanFields(plan, chosen, installation, assets.directory, leftOut),
+      ...installPlanFields(spec, chosen, installation, assets.directory, leftOut),
       ...fields,
     },
-    heading: installHeading(plan.definition, bootstrap),
+    heading: installHeading(spec.definition, bootstrap),
     hints: [...comparisonHint(changed.length, chosen.length), ...leftOutHint(leftOut)],
     // A new cluster has no record before its boot scripts have run.
     ...request.opensFirewall &&
       { verify: () => recordOpenFirewall(cluster.ports, assets.directory) },
     confirmation: ask("Run these scripts as root on these machines?"),
-    nextSteps: () => before ? leftOutHint(leftOut) : firstSteps(assets.directory, plan.definition),
+    nextSteps: () => before ? leftOutHint(leftOut) : firstSteps(assets.directory, spec.definition),
   };
 }
 

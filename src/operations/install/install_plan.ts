@@ -2,9 +2,9 @@ import { z } from "zod";
 import { assetsOption } from "../../assets/asset_inventory.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
 import { apiServerAddress, formatEndpoint } from "../../definition/endpoint.ts";
+import { type ClusterSpec, scriptPath } from "../../spec/spec.ts";
 import { linesIf } from "../../text.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
-import { type ClusterPlan, scriptPath } from "../../plan/plan.ts";
 import { addonsField } from "../addons/addons.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import { settingFields } from "../settings/settings.ts";
@@ -43,7 +43,7 @@ type InstallationSummary = Pick<
 
 /** The installation plan as JSON. */
 export function installPlanFields(
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   nodes: readonly NodeDefinition[],
   { bootstrap, inProgress, changed, joiningMasters }: InstallationSummary,
   assetsDir: string,
@@ -78,7 +78,7 @@ export function leftOutHint(settings: LeftOut, command: string = "install"): str
 
 /** One line per boot script. */
 export function describeScripts(
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   nodes: readonly NodeDefinition[],
   { inProgress, changed }: Pick<InstallationSummary, "inProgress" | "changed">,
   assetsDir: string,

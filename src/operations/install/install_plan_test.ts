@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
-import { planCluster } from "../../plan/plan_cluster.ts";
+import { clusterSpec } from "../../spec/cluster_spec.ts";
 import { comparisonHint, describeScripts, loadBalancerNote } from "./install_plan.ts";
 
-const plan = planCluster(resolvedDefinition());
+const spec = clusterSpec(resolvedDefinition());
 
 Deno.test("describeScripts() marks changed and running scripts", () => {
   const known = { inProgress: ["m1"], changed: ["m0"] };
-  const lines = describeScripts(plan, plan.definition.masters, known, "assets");
+  const lines = describeScripts(spec, spec.definition.masters, known, "assets");
   assert.deepEqual(lines.map((line) => line.replace(/.*\//, "")), [
     "m0.sh, changed since its last run",
     "m1.sh, already running",

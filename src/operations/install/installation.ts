@@ -8,12 +8,12 @@ import type { Observation } from "../../cluster/observation.ts";
 import { unlessDown } from "../../cluster/required_facts.ts";
 import { mapLimit } from "../../concurrency.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
-import { hostSettings } from "../../plan/steps/host_settings.ts";
-import { getNodePlan } from "../../plan/plan.ts";
 import type { BootInputs } from "../../runs/bundle.ts";
 import { mergedOutcome, skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome, OnProgress } from "../../runs/run_events.ts";
 import { assertNoUpdate, hasUnknownSettings } from "../../earlier/clusters.ts";
+import { getNodeSpec } from "../../spec/spec.ts";
+import { hostSettings } from "../../spec/steps/host_settings.ts";
 import { FirstTrials } from "./first_trials.ts";
 import { type BootstrapPlan, type BootstrapRequest, planForNodes } from "./plan_bootstrap.ts";
 import { findSettledNodes } from "./settled_nodes.ts";
@@ -69,7 +69,7 @@ export class Installation {
     const bootstrap = await planForNodes(options, options.runs);
     const { etcd, hadQuorum, initialized } = bootstrap;
     const first = options.nodes.find(({ role }) => role === "master") ??
-      options.plan.definition.masters[0];
+      options.spec.definition.masters[0];
     const initMaster = initialized ? "" : first?.nodeName ?? "";
     options.onEvent({ kind: "decided", etcd, hadQuorum, initialized, initMaster });
     const changed = await mapLimit(options.nodes, options.concurrency, async ({ nodeName }) => {
@@ -89,10 +89,10 @@ export class Installation {
   }
 
   #assertOnlyNewNodes(): void {
-    const { plan, nodes, runs } = this.#options;
+    const { spec, nodes, runs } = this.#options;
     const hasJoined = (name: string): boolean => runs.nodes.get(name)?.greeting.joined ?? false;
     assertNoUpdate(
-      plan.definition.clusterName,
+      spec.definition.clusterName,
       this.changed.filter(hasJoined),
       namesOf(nodes).filter((name) => !hasJoined(name)),
     );
@@ -156,7 +156,7 @@ export class Installation {
     node: string,
     how: BootRuns,
   ): Promise<NodeOutcome> {
-    const { runs, plan, onEvent } = this.#options;
+    const { runs, spec, onEvent } = this.#options;
     const outcome =
       (await before).every(({ state }) => state === "ok") && await this.#trials.mayStart(node)
         ? await this.#runPhase(node, "node")
@@ -166,14 +166,14 @@ export class Installation {
         );
     this.#trials.report(node, outcome.state === "ok");
     onEvent({ kind: "run-ended", node, outcome });
-    const isWorker = getNodePlan(plan, node).node.role === "worker";
+    const isWorker = getNodeSpec(spec, node).node.role === "worker";
     if (how.isLastForWorkers && isWorker && outcome.state === "ok") await runs.disconnect(node);
     return outcome;
   }
 
   async #runPhase(nodeName: string, phase: "node" | "cluster"): Promise<NodeOutcome> {
-    const { runs, plan, postponed } = this.#options;
-    const { node, secrets } = getNodePlan(plan, nodeName);
+    const { runs, spec, postponed } = this.#options;
+    const { node, secrets } = getNodeSpec(spec, nodeName);
     return await runs.runScript(nodeName, {
       phase,
       name: phase,
@@ -223,7 +223,7 @@ export class Installation {
 
   /** The first master that was installed successfully. If none was selected, any master of the running cluster. */
   #finishingMaster(outcomes: readonly NodeOutcome[]): string | undefined {
-    const masters = namesOf(this.#options.plan.definition.masters);
+    const masters = namesOf(this.#options.spec.definition.masters);
     const states = new Map(outcomes.map(({ node, state }) => [node, state]));
     return masters.find((name) => states.get(name) === "ok") ??
       masters.find((name) =>
@@ -242,21 +242,21 @@ export class Installation {
    * records the settings that cannot change any more.
    */
   async #takeMessage(name: string, value: string): Promise<void> {
-    const { assets, plan, ports, startedBy } = this.#options;
+    const { assets, spec, ports, startedBy } = this.#options;
     if (name === "initialized" && assets.clusterRecord?.settings === undefined) {
       if (this.#hasUnknownSettings) return;
-      return await recordSettings(ports, assets.directory, clusterSettings(plan));
+      return await recordSettings(ports, assets.directory, clusterSettings(spec));
     }
     if (name !== "etcdClusterId" || !/^\d+$/.test(value)) return;
     if (assets.clusterRecord !== undefined) return;
     // Every master reports the id; only the first report is recorded.
     const record = this.#recorded ??= writeClusterRecord(ports, assets.directory, {
-      clusterName: plan.definition.clusterName,
+      clusterName: spec.definition.clusterName,
       clusterId: assets.manifest.clusterId,
       etcdClusterId: value,
       initialisedAt: ports.clock.now().toISOString(),
       initialisedBy: startedBy,
-      versions: versionsOf(plan.definition),
+      versions: versionsOf(spec.definition),
     });
     try {
       await record;

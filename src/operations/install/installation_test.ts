@@ -9,13 +9,13 @@ import { resolvedDefinition } from "../../../tests/support/samples/resolved_defi
 import { RunnableScripts } from "../../assets/scripts/runnable_scripts.ts";
 import { readTemplates } from "../../assets/templates.ts";
 import { AssetsError, ConnectionError } from "../../errors.ts";
-import { planCluster } from "../../plan/plan_cluster.ts";
 import type { NodeGreeting } from "../../runs/launcher.ts";
 import {
   type OnProgress,
   type ProgressEvent,
   progressEventSchemas,
 } from "../../runs/run_events.ts";
+import { clusterSpec } from "../../spec/cluster_spec.ts";
 
 /**
  * Plans an installation in which some nodes are unreachable and all others send the same greeting.
@@ -29,21 +29,21 @@ async function planInstallation(
   rendering = new Rendering(new MemoryFiles()),
 ): Promise<PlannedInstallation> {
   await rendering.render();
-  const plan = planCluster(resolvedDefinition());
+  const spec = clusterSpec(resolvedDefinition());
   const assets = await rendering.check();
   const never = new AbortController().signal;
   return await PlannedInstallation.open({
-    plan,
+    spec,
     assets,
     ports: rendering,
-    nodes: plan.nodes.map(({ node }) => node),
+    nodes: spec.nodes.map(({ node }) => node),
     connect: ({ nodeName }) => {
       const error = unreachable[nodeName];
       if (error !== undefined) return Promise.reject(error);
       const stdout = [`${JSON.stringify(nodeGreeting(greeting))}\n`, outputs[nodeName] ?? ""];
       return Promise.resolve(launcherConnection({ stdout }).connection);
     },
-    scripts: new RunnableScripts(plan, assets, await readTemplates(new ProgramFiles()), "binary"),
+    scripts: new RunnableScripts(spec, assets, await readTemplates(new ProgramFiles()), "binary"),
     launcher: "true",
     runner: "systemd",
     concurrency: 50,

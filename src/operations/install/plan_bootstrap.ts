@@ -6,6 +6,8 @@ import {
   namesOf,
   type NodeDefinition,
 } from "../../definition/cluster_definition.ts";
+import { peerUrl } from "../../spec/etcd_environment.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import { quote, quoteAll } from "../../text.ts";
 import { minorVersion } from "../../definition/version.ts";
 import {
@@ -14,8 +16,6 @@ import {
   PreconditionError,
   unreachableMastersError,
 } from "../../errors.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
 import {
   assertCertificatesValid,
   assertSameCluster,
@@ -235,7 +235,7 @@ function assertReleaseOfRunningCluster(
 
 /** What to install. */
 export interface BootstrapRequest {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   readonly assets: CheckedAssets;
   /** In the definition's order. */
   readonly nodes: readonly NodeDefinition[];
@@ -250,12 +250,12 @@ export interface BootstrapRequest {
  *   another script is running on a node
  */
 export async function planForNodes(
-  { plan, assets, nodes, allowPartial, postponed }: BootstrapRequest,
+  { spec, assets, nodes, allowPartial, postponed }: BootstrapRequest,
   connected: Pick<ConnectedNodes, "failures"> & {
     readonly nodes: ReadonlyMap<string, { readonly greeting: NodeGreeting }>;
   },
 ): Promise<BootstrapPlan> {
-  const { definition } = plan;
+  const { definition } = spec;
   const cluster: BootstrapInput = {
     definition,
     greetings: new Map([...connected.nodes].map(([name, { greeting }]) => [name, greeting])),

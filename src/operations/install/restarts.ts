@@ -14,16 +14,16 @@ import {
   namesOf,
   type NodeDefinition,
 } from "../../definition/cluster_definition.ts";
-import type { Service } from "../../plan/steps/node_step.ts";
-import { listOf } from "../../plan/steps/node_steps.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
+import { getNodeSpec, type NodeSpec, sharedScriptPath } from "../../spec/spec.ts";
+import type { Service } from "../../spec/steps/node_step.ts";
+import { listOf } from "../../spec/steps/node_steps.ts";
 import { linesIf, listNames } from "../../text.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
-import { getNodePlan, type NodePlan, sharedScriptPath } from "../../plan/plan.ts";
 import { splitIntoBatches } from "../sequence.ts";
 import { hostChanges } from "./host_changes.ts";
 
 /** A node that has joined, and its units, files and entries of `host`; undefined if it did not answer. */
-type JoinedNode = readonly [NodePlan, NodeInEffect | undefined];
+type JoinedNode = readonly [NodeSpec, NodeInEffect | undefined];
 
 /** The launcher reports only a part of what is in effect, and in the same form. The rest stays empty. */
 const emptyAnswer: StateAnswer<"in_effect"> = stateAnswers.in_effect.parse(
@@ -31,7 +31,7 @@ const emptyAnswer: StateAnswer<"in_effect"> = stateAnswers.in_effect.parse(
 );
 
 async function observeJoined(
-  { plan, runs, concurrency }: LiveCluster,
+  { spec, runs, concurrency }: LiveCluster,
   nodes: readonly NodeDefinition[],
 ): Promise<JoinedNode[]> {
   const joined = nodes.flatMap(({ nodeName }) => runs.nodes.get(nodeName) ?? [])
@@ -39,7 +39,7 @@ async function observeJoined(
   return await mapLimit(joined, concurrency, async (connected): Promise<JoinedNode> => {
     const { nodeName } = connected.node;
     const text = await connected.describe([
-      ...observedPaths(plan, nodeName),
+      ...observedPaths(spec, nodeName),
       `${lastLibrary}/services/*.sh`,
       `${nodePaths.lastHooks}/*`,
       nodePaths.hostChange,
@@ -47,7 +47,7 @@ async function observeJoined(
     const found = text === undefined
       ? undefined
       : parseNodeInEffect({ ...emptyAnswer, units: text, files: text, host: text });
-    return [getNodePlan(plan, nodeName), found];
+    return [getNodeSpec(spec, nodeName), found];
   });
 }
 
@@ -56,20 +56,20 @@ export async function describeRestarts(
   cluster: LiveCluster,
   nodes: readonly NodeDefinition[],
 ): Promise<string[]> {
-  const { plan: { definition }, assets: { manifest } } = cluster;
+  const { spec: { definition }, assets: { manifest } } = cluster;
   const digestOf = (part: string): string | undefined =>
     manifest.files[sharedScriptPath(definition, `lib/${part}`)];
   const joined = await observeJoined(cluster, nodes);
-  const changes = joined.flatMap(([nodePlan, found]) =>
-    (found ? hostChanges(definition, nodePlan, found) : []).map((text) => ({
+  const changes = joined.flatMap(([nodeSpec, found]) =>
+    (found ? hostChanges(definition, nodeSpec, found) : []).map((text) => ({
       text,
-      name: nodePlan.node.nodeName,
+      name: nodeSpec.node.nodeName,
     }))
   );
-  const restarts = joined.flatMap(([nodePlan, found]) =>
-    (found ? restartedUnits(definition, nodePlan, found, digestOf) : []).map((unit) => ({
+  const restarts = joined.flatMap(([nodeSpec, found]) =>
+    (found ? restartedUnits(definition, nodeSpec, found, digestOf) : []).map((unit) => ({
       unit,
-      name: nodePlan.node.nodeName,
+      name: nodeSpec.node.nodeName,
     }))
   );
   const [[first] = [], ...later] = turnsOf(definition, joined);
@@ -99,16 +99,16 @@ const lastLibrary = `${posix.dirname(nodePaths.lastScript)}/lib`;
 /** @param digestOf a part of the library in the assets */
 function restartedUnits(
   definition: ClusterDefinition,
-  nodePlan: NodePlan,
+  nodeSpec: NodeSpec,
   found: NodeInEffect,
   digestOf: (part: string) => string | undefined,
 ): string[] {
-  const planned = new Map(nodePlan.files.map(({ path, content }) => [path, sha256(content)]));
+  const planned = new Map(nodeSpec.files.map(({ path, content }) => [path, sha256(content)]));
   const isOutdated = (unit: string, path: string): boolean =>
     hasMissed(found, unit, path) ||
     planned.has(path) && planned.get(path) !== found.files.get(path)?.sha256;
   const restarts = ({ name: unit, reads: paths = [], script }: Service): boolean => {
-    if (unit === "containerd") return restartsContainerd(nodePlan, found);
+    if (unit === "containerd") return restartsContainerd(nodeSpec, found);
     const part = script && paths.includes(script.path) ? script.from : undefined;
     const hasNewCode = part !== undefined &&
       digestOf(part) !== found.files.get(`${lastLibrary}/${part}`)?.sha256;
@@ -116,7 +116,7 @@ function restartedUnits(
     return unit !== "keepalived" && found.units.get(unit)?.state === "active" &&
       (hasNewCode || paths.some((path) => isOutdated(unit, path)));
   };
-  return listOf("services", definition, nodePlan.node).filter(restarts).map(({ name }) => name);
+  return listOf("services", definition, nodeSpec.node).filter(restarts).map(({ name }) => name);
 }
 
 /**
@@ -127,13 +127,13 @@ export async function orderRiskyRuns(
   cluster: LiveCluster,
   nodes: readonly NodeDefinition[],
 ): Promise<string[][]> {
-  return turnsOf(cluster.plan.definition, await observeJoined(cluster, nodes));
+  return turnsOf(cluster.spec.definition, await observeJoined(cluster, nodes));
 }
 
 function turnsOf(definition: ClusterDefinition, joined: readonly JoinedNode[]): string[][] {
-  const risky = joined.filter(([nodePlan, found]) =>
-    !found || restartsContainerd(nodePlan, found) ||
-    hostChanges(definition, nodePlan, found).length > 0
+  const risky = joined.filter(([nodeSpec, found]) =>
+    !found || restartsContainerd(nodeSpec, found) ||
+    hostChanges(definition, nodeSpec, found).length > 0
   );
   const { master = [], worker = [] } = Object.groupBy(
     risky.map(([{ node }]) => node),
@@ -151,7 +151,7 @@ function turnsOf(definition: ClusterDefinition, joined: readonly JoinedNode[]): 
 }
 
 /** containerd reads its configuration, the proxy and the system's CAs only when it starts. */
-function restartsContainerd({ node, files }: NodePlan, found: NodeInEffect): boolean {
+function restartsContainerd({ node, files }: NodeSpec, found: NodeInEffect): boolean {
   if (found.units.get("containerd")?.state !== "active") return false;
   const planned = new Map(files.map(({ path, content }) => [path, content]));
   const isReadAtStart = (path: string): boolean =>

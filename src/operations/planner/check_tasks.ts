@@ -19,13 +19,13 @@ export function assertTasksCanRun(
     if (!compared.request.removesSettings && !differences.needsRepairs) {
       assertNothingIsLost(cluster, compared);
     }
-    assertPoliciesCanChange(cluster.plan.definition, compared.observed);
+    assertPoliciesCanChange(cluster.spec.definition, compared.observed);
   }
   if (!hasTask(tasks, "upgrade")) return;
   // New settings replace the manifests before kubeadm does. But it has to be able to compare them in any case.
   if (hasTask(tasks, "settings")) {
-    assertSettingsAreKnown(cluster.plan.definition.clusterName, compared.differences);
-  } else assertManifestsCanChange(cluster.plan, compared.observed.nodes, compared.differences);
+    assertSettingsAreKnown(cluster.spec.definition.clusterName, compared.differences);
+  } else assertManifestsCanChange(cluster.spec, compared.observed.nodes, compared.differences);
 }
 
 /** More would hide the plan. `hakube status` lists all. */
@@ -35,14 +35,14 @@ const maxNotes = 10;
 export function remainingProblems(
   { cluster, compared: { observed, present }, differences: wanted, tasks }: ComparedSituation,
 ): string[] {
-  const background = { plan: cluster.plan, now: cluster.ports.clock.now() };
+  const background = { spec: cluster.spec, now: cluster.ports.clock.now() };
   const nodes = namesOf(present).filter((name) => !wanted.missing.includes(name));
   // Tasks may repair what would block a restart, but none changes an address.
   const ofRestart = tasks.some(({ kind }) => !standingTasks.includes(kind))
     ? []
     : findBlocking(observed, background, { kind: "restart", nodes })
       .filter(({ node = "" }) => !observed.failures.has(node));
-  const all = namesOf(allNodes(cluster.plan.definition)).filter((name) =>
+  const all = namesOf(allNodes(cluster.spec.definition)).filter((name) =>
     !wanted.missing.includes(name)
   );
   return [...ofRestart, ...findBlocking(observed, background, { kind: "boot-script", nodes: all })]

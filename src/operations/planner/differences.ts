@@ -23,9 +23,9 @@ import {
   namesOf,
   type NodeDefinition,
 } from "../../definition/cluster_definition.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
 import type { ConnectedNode } from "../../runs/connect_nodes.ts";
+import { peerUrl } from "../../spec/etcd_environment.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
 import { isMissing, nodesWithOtherScript } from "../install/boot_script_work.ts";
 import { type Pace, workersAtOnce } from "../rollout/pace.ts";
 import type { SettingsRequest } from "../settings/settings.ts";
@@ -122,12 +122,12 @@ export async function findDifferences(
   request: UpgradeChoices & Partial<Pick<SettingsRequest, "removesSettings">>,
   { chosen, installsNodes }: Scope,
 ): Promise<Differences> {
-  const { plan, assets, runs } = cluster;
-  const { definition } = plan;
+  const { spec, assets, runs } = cluster;
+  const { definition } = spec;
   const installed = new Set(installsNodes ? [] : installedNodes(cluster, observed));
   const missing = allNodes(definition).flatMap(({ nodeName }) => runs.nodes.get(nodeName) ?? [])
     .filter((one) => isMissing(one) && !installed.has(one.node));
-  const changesAddress = oldAddresses(settings, plan).length > 0;
+  const changesAddress = oldAddresses(settings, spec).length > 0;
   const { changed, otherScripts } = await findChangedScripts(cluster, chosen, changesAddress);
   const names = namesOf(missing.map(({ node }) => node));
   const versions = findUpgrade(
@@ -150,10 +150,10 @@ export async function findDifferences(
     otherScripts,
     extra: extraNodes(definition, observed),
     needsRepairs: (assets.clusterRecord?.repairs ?? []).length > 0,
-    changesSettings: hasOtherSettings(settings, plan) ||
+    changesSettings: hasOtherSettings(settings, spec) ||
       inSettings(own).some(({ isManual }) => request.removesSettings || !isManual),
     changesAddress,
-    changesApiFiles: usesOtherApiServerFiles(settings, plan),
+    changesApiFiles: usesOtherApiServerFiles(settings, spec),
     changesNetwork: own.some(({ repair }) => repair === "network"),
     changesTaints: own.some(({ repair }) => repair === "taints"),
     spreadsDns: own.some(({ repair }) => repair === "dns"),
@@ -220,7 +220,7 @@ function workingVersions(
 }
 
 async function findRenewals(
-  { plan, assets, ports }: LiveCluster,
+  { spec, assets, ports }: LiveCluster,
   { masters, nodes }: Observed,
 ): Promise<Pick<Differences, "isRenewalDue" | "dueWorkers">> {
   const now = ports.clock.now();
@@ -232,10 +232,10 @@ async function findRenewals(
       daysLeft: end && daysUntil(end, now),
     }));
   const { isForAll, workers } = findDueRenewal([
-    ...await listAssetCertificates(plan, assets, now),
+    ...await listAssetCertificates(spec, assets, now),
     ...[...certificateStatuses(masters, now), ...ofKubelets]
       .map((one) => ({ ...one, ...nodeCertificateUse(one.path) })),
-  ], plan.definition);
+  ], spec.definition);
   return { isRenewalDue: isForAll, dueWorkers: workers };
 }
 

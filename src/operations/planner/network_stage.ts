@@ -5,18 +5,18 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import type { NetworkInEffect } from "../../cluster/facts/network_in_effect.ts";
 import { ifPresent } from "../../cluster/required_facts.ts";
 import { allNodes, type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
+import { networkRevision } from "../../spec/network/network_files.ts";
+import { findNetworkProvider, networkRelease } from "../../spec/network/network_providers.ts";
 import { linesIf } from "../../text.ts";
 import { PreconditionError } from "../../errors.ts";
-import { networkRevision } from "../../plan/network/network_files.ts";
-import { findNetworkProvider, networkRelease } from "../../plan/network/network_providers.ts";
-import type { Stage } from "../change.ts";
+import type { Stage } from "../plan.ts";
 
 /** Gives the pod network the version and the settings of the definition. @throws PreconditionError if that could break it */
 export async function networkStage(
   cluster: LiveCluster,
   { differences, observed: { network } }: ComparedCluster,
 ): Promise<Stage> {
-  const { definition } = cluster.plan;
+  const { definition } = cluster.spec;
   const running = ifPresent(network);
   if (running !== undefined) assertNetworkCanChange(definition, running);
   const master = await findCoordinator(cluster);

@@ -18,10 +18,10 @@ import type { PackSupport } from "../../preflight/check_pack.ts";
 import type { PreflightReport } from "../../preflight/preflight_report.ts";
 import { newSnapshotPath } from "../../snapshots/take_snapshot.ts";
 import { noAddons, planAddons } from "../addons/addons.ts";
-import type { Change, Stage } from "../change.ts";
 import { quickPreflight } from "../install/check_machines.ts";
 import { loadBalancerNote } from "../install/install_plan.ts";
 import { planForNodes } from "../install/plan_bootstrap.ts";
+import type { Plan, Stage } from "../plan.ts";
 import { planPackService } from "../serve_pack.ts";
 import { findCorrectedSettings } from "../settings/check_settings.ts";
 import { undoneEdits } from "../upgrade/check_edits.ts";
@@ -53,7 +53,7 @@ export async function findTasks(
   request: ChangeRequest,
   filter: Filter,
 ): Promise<ComparedSituation> {
-  const { plan: { definition }, assets, runs } = cluster;
+  const { spec: { definition }, assets, runs } = cluster;
   // The greetings are those of the login, a moment ago.
   if (greetingsOf(runs).values().some(({ run }) => run !== null)) await refreshGreetings(cluster);
   const inEffect = await compareLiveCluster(cluster);
@@ -80,7 +80,7 @@ export async function findTasks(
 }
 
 /** The stages of some tasks, and all that a plan says about them. */
-export interface PlannedTasks extends Pick<Change, "stages" | "observed"> {
+export interface PlannedTasks extends Pick<Plan, "stages" | "observed"> {
   /** For the command's JSON. */
   readonly fields: object;
   readonly notes: readonly string[];
@@ -115,7 +115,7 @@ export async function planTasks(situation: Situation): Promise<PlannedTasks> {
     fields: { ...outlook?.fields, ...addons.fields },
     notes: [
       ...outlook?.notes ?? [],
-      ...loadBalancerNote(cluster.plan.definition, joiningMasters(situation)),
+      ...loadBalancerNote(cluster.spec.definition, joiningMasters(situation)),
       ...release.notes,
       ...addons.notes,
     ],
@@ -124,7 +124,7 @@ export async function planTasks(situation: Situation): Promise<PlannedTasks> {
 }
 
 function workingMasters({ cluster, compared }: Situation): string[] {
-  if (compared !== undefined) return readyMasters(cluster.plan.definition, compared.observed);
+  if (compared !== undefined) return readyMasters(cluster.spec.definition, compared.observed);
   return cluster.masters.filter(({ greeting }) => greeting.controlPlane).map(({ node }) =>
     node.nodeName
   );
@@ -144,7 +144,7 @@ async function describeVersions(
     fields,
     notes: [
       ...listsEdits ? [] : undoneEdits(upgrade, compared.differences),
-      ...upgradeNotes(cluster.plan.definition, upgrade, compared.present, compared.request),
+      ...upgradeNotes(cluster.spec.definition, upgrade, compared.present, compared.request),
       ...notes,
     ],
   };
@@ -156,15 +156,15 @@ async function checkMachines(
   pack: PackSupport | undefined,
 ): Promise<PreflightReport | undefined> {
   const { upgrade, postponed = [] } = differences;
-  const { plan, assets, runs } = cluster;
+  const { spec, assets, runs } = cluster;
   await assertPackagesExist(cluster, upgradedNodes(upgrade), pack);
   const scripted = (["install", "fix", "update"] as const).flatMap((kind) => namesIn(tasks, kind));
   const names = [...new Set([...scripted, ...upgradedNodes(upgrade)])];
   if (names.length === 0) return undefined;
-  const nodes = selectNodes(plan, names);
+  const nodes = selectNodes(spec, names);
   const upgraded = [...changedNodes(upgrade), ...postponed];
   if (installation === undefined) {
-    const { kubernetesVersion: version, etcdVersion, containerdVersion } = plan.definition;
+    const { kubernetesVersion: version, etcdVersion, containerdVersion } = spec.definition;
     const target = {
       kubeadmVersion: version,
       kubeletVersion: version,
@@ -175,7 +175,7 @@ async function checkMachines(
       [name, { greeting: upgraded.includes(name) ? { ...greeting, ...target } : greeting }] as const
     );
     const connected = { nodes: new Map(expected), failures: runs.failures };
-    await planForNodes({ plan, assets, nodes, allowPartial: false }, connected);
+    await planForNodes({ spec, assets, nodes, allowPartial: false }, connected);
   }
   return await quickPreflight(cluster, nodes, { ...request, pack }, upgraded);
 }

@@ -3,7 +3,7 @@ import {
   describeDifference,
   type Difference,
 } from "../../cluster/compare/difference.ts";
-import type { Stage } from "../change.ts";
+import type { Stage } from "../plan.ts";
 
 /** Starts the services and timers that are stopped, or turned off for the next boot. */
 export function servicesStage(differences: readonly Difference[]): Stage {

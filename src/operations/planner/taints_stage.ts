@@ -2,15 +2,15 @@ import { recordTaints } from "../../assets/recorded_taints.ts";
 import { describeDifference, type Difference } from "../../cluster/compare/difference.ts";
 import { findCoordinator } from "../../cluster/coordinator.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
-import { isRemoval } from "../../plan/taints.ts";
-import type { Stage } from "../change.ts";
+import { isRemoval } from "../../spec/taints.ts";
+import type { Stage } from "../plan.ts";
 
 /** Adds and removes taints, including the one that keeps applications away from a master. */
 export async function taintsStage(
   cluster: LiveCluster,
   differences: readonly Difference[],
 ): Promise<Stage> {
-  const { ports, assets, plan } = cluster;
+  const { ports, assets, spec } = cluster;
   const changes = differences.filter((one) => one.repair === "taints");
   const master = await findCoordinator(cluster);
   const byNode = Map.groupBy(changes, ({ node }) => node ?? "");
@@ -30,7 +30,7 @@ export async function taintsStage(
     effects: changes.map(({ node = "", taint }) => ({ kind: "taint", node, taint })),
     runs: [{ operation: "apply_taints", nodes: [master], inputs: () => ({ taints }) }],
     async after() {
-      await assets.change(() => recordTaints(ports, assets, plan.definition, true));
+      await assets.change(() => recordTaints(ports, assets, spec.definition, true));
     },
   };
 }

@@ -6,11 +6,11 @@ import {
 } from "../../cluster/compare/difference.ts";
 import { selectNodes } from "../../cluster/select_nodes.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
-import type { Stage } from "../change.ts";
 import { repairStages } from "../etcd/repair_restored.ts";
 import { bootScriptStage } from "../install/boot_script_stage.ts";
 import { firewallStage } from "../install/check_machines.ts";
 import { loadBalancerStages } from "../load_balancers.ts";
+import type { Stage } from "../plan.ts";
 import { renewalStage } from "../renew/renew.ts";
 import { planRemoval, removalStage } from "../reset/reset.ts";
 import { workersAtOnce } from "../rollout/pace.ts";
@@ -77,7 +77,7 @@ async function comparedStage(task: Task, situation: ComparedSituation): Promise<
     case "renew":
       return renewChosen(situation);
     case "renew-workers":
-      return renewalStage(cluster, selectNodes(cluster.plan, task.names));
+      return renewalStage(cluster, selectNodes(cluster.spec, task.names));
     default:
       throw new Error(`the task ${task.kind} has no stage`);
   }
@@ -110,7 +110,7 @@ function changeSettings({ cluster, compared }: ComparedSituation): Stage {
 
 /** An upgrade renews certificates while it restarts their programs. This stage checks that, and renews the rest. */
 function renewChosen({ cluster, chosen, differences, tasks }: Situation): Stage {
-  const { plan: { definition: { masters } }, assets: { clusterRecord } } = cluster;
+  const { spec: { definition: { masters } }, assets: { clusterRecord } } = cluster;
   const { upgrade, missing, isRenewalDue } = differences;
   const upgraded = upgradedNodes(upgrade);
   const isRest = !isRenewalDue && isEmpty({ ...upgrade, workers: [] }) &&
@@ -139,16 +139,16 @@ function firewallStages({ cluster, request, compared, differences }: Situation):
     ...new Set([...lacking, ...compared ? differences.missing : scriptedNodes(differences)]),
   ];
   if (!request.opensFirewall || names.length === 0) return [];
-  return [firewallStage(cluster, selectNodes(cluster.plan, names))];
+  return [firewallStage(cluster, selectNodes(cluster.spec, names))];
 }
 
 /** Tells the load balancers on existing nodes about joining masters, unless their own boot scripts will do it in time. */
 async function joiningStages(situation: Situation, names: readonly string[]): Promise<Stage[]> {
-  const { cluster, cluster: { plan } } = situation;
+  const { cluster, cluster: { spec } } = situation;
   const joining = joiningMasters(situation);
-  const isInTime = plan.definition.loadBalancer.type === "local" &&
-    names.length === plan.nodes.length;
-  return joining.length === 0 || isInTime ? [] : await loadBalancerStages(cluster, plan, joining);
+  const isInTime = spec.definition.loadBalancer.type === "local" &&
+    names.length === spec.nodes.length;
+  return joining.length === 0 || isInTime ? [] : await loadBalancerStages(cluster, spec, joining);
 }
 
 function scriptStage(
@@ -159,7 +159,7 @@ function scriptStage(
   const isRepaired = ({ repair, node = "" }: Difference): boolean =>
     repair === "dns" || repair === "boot-script" && names.includes(node);
   const isOnlyOne = installation !== undefined && !hasTask(tasks, "update");
-  return bootScriptStage(cluster, names.length === 0 ? [] : selectNodes(cluster.plan, names), {
+  return bootScriptStage(cluster, names.length === 0 ? [] : selectNodes(cluster.spec, names), {
     title,
     reasons: compared?.differences.filter(isRepaired).map(describeDifference) ?? [],
     postponed,
@@ -172,5 +172,5 @@ function scriptStage(
 export function joiningMasters({ cluster, installation, tasks }: Situation): string[] {
   const installed = namesIn(tasks, "install");
   return installation?.joiningMasters ??
-    namesOf(cluster.plan.definition.masters).filter((name) => installed.includes(name));
+    namesOf(cluster.spec.definition.masters).filter((name) => installed.includes(name));
 }

@@ -18,10 +18,10 @@ import { selectNodes } from "../../cluster/select_nodes.ts";
 import { etcd, isApiReady } from "../../cluster/facts/facts.ts";
 import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
-import { type CertificatePlan, type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
-import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
-import { isLeafFile } from "../../plan/plan_secrets.ts";
-import { ask, type Operation, type Stage, type StageGuards } from "../change.ts";
+import { clusterRenewalDays } from "../../spec/certificate_specs.ts";
+import { isLeafFile } from "../../spec/secret_specs.ts";
+import { type CertificateSpec, type ClusterSpec, getNodeSpec } from "../../spec/spec.ts";
+import { ask, type Operation, type Stage, type StageGuards } from "../plan.ts";
 import { scriptsField, scriptsOf } from "../planned_scripts.ts";
 import { runInOrder } from "../stage_runs.ts";
 import {
@@ -65,18 +65,18 @@ export function renew({ names, force, forceQuorumLoss }: RenewRequest): Operatio
     installsKeys: true,
     renewsCertificates: true,
     knowsRecovery: true,
-    prepare({ plan }) {
-      confirmQuorumLoss(forceQuorumLoss, plan.definition.clusterName);
-      return selectNodes(plan, names);
+    prepare({ spec }) {
+      confirmQuorumLoss(forceQuorumLoss, spec.definition.clusterName);
+      return selectNodes(spec, names);
     },
     async plan(cluster) {
-      const { definition } = cluster.plan;
+      const { definition } = cluster.spec;
       const choices = { force, forceQuorumLoss: forceQuorumLoss !== undefined };
       await refreshGreetings(cluster);
       const renewal = await blameUnreachable(
         cluster,
         definition.masters,
-        () => planRenewal(cluster, withoutGone(cluster, selectNodes(cluster.plan, names)), choices),
+        () => planRenewal(cluster, withoutGone(cluster, selectNodes(cluster.spec, names)), choices),
       );
       const { document, nodes } = renewal;
       // If the certificates have expired, all masters get the new CAs at once.
@@ -165,7 +165,7 @@ async function planRenewal(
   named: readonly NodeDefinition[],
   { force, forceQuorumLoss }: Omit<RenewalOptions, "order">,
 ): Promise<Renewal> {
-  const { clusterName, masters } = cluster.plan.definition;
+  const { clusterName, masters } = cluster.spec.definition;
   const certificates = await observeCertificates(cluster);
   const seen = await observe(cluster, { etcd, isApiReady });
   const etcdMembers = unlessDown(seen.etcd);
@@ -189,7 +189,7 @@ async function planRenewal(
     forceQuorumLoss,
   });
   const nodes = [...selected, ...named.filter(({ role }) => role === "worker")];
-  const days = clusterRenewalDays(cluster.plan.definition);
+  const days = clusterRenewalDays(cluster.spec.definition);
   const document = renewalPlan({ clusterName, nodes, certificates, order, force, days });
   const guards = renewalGuards(namesOf(selected), document, certificates, forceQuorumLoss);
   return { nodes, order, force, forceQuorumLoss, document, guards };
@@ -218,23 +218,23 @@ function renewalGuards(
 
 /** Renews the certificates in the assets that expire soon, and with `force` all of these nodes. */
 export async function renewAssets(
-  { plan, assets, ports, say }: LiveCluster,
+  { spec, assets, ports, say }: LiveCluster,
   nodes: readonly NodeDefinition[],
   force: boolean,
 ): Promise<void> {
-  const isForced = force ? belongsTo(plan, nodes) : () => false;
-  const written = await assets.change(() => renewLeaves(plan, assets.directory, ports, isForced));
+  const isForced = force ? belongsTo(spec, nodes) : () => false;
+  const written = await assets.change(() => renewLeaves(spec, assets.directory, ports, isForced));
   for (const { path, reason } of written) say(`${assets.directory}/${path}: ${reason}`);
 }
 
 /** Returns a test for whether a certificate is for one of these nodes. */
 function belongsTo(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   nodes: readonly NodeDefinition[],
-): (certificate: CertificatePlan) => boolean {
+): (certificate: CertificateSpec) => boolean {
   const paths = new Set(
     nodes.flatMap(({ nodeName }) =>
-      getNodePlan(plan, nodeName).secrets.filter(isLeafFile).map(({ source }) =>
+      getNodeSpec(spec, nodeName).secrets.filter(isLeafFile).map(({ source }) =>
         source.kind === "asset" ? source.path : ""
       )
     ),

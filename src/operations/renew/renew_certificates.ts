@@ -8,10 +8,10 @@ import {
   quorumViolation,
 } from "../../cluster/quorum.ts";
 import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
+import { clusterRenewalDays } from "../../spec/certificate_specs.ts";
+import { peerUrl } from "../../spec/etcd_environment.ts";
 import { quoteAll } from "../../text.ts";
 import { PreconditionError } from "../../errors.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
-import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
 import { oneByOne, type Run } from "../stage_runs.ts";
 
 /** `one by one` keeps etcd's quorum; `together` is for a cluster that has lost it. */
@@ -160,7 +160,7 @@ export interface RenewalOptions {
  * @param startedAt certificates that a node has got since this time count as new. Default: the time of its greeting.
  */
 export function renewalRuns(
-  { runs, plan }: Pick<LiveCluster, "runs" | "plan">,
+  { runs, spec }: Pick<LiveCluster, "runs" | "spec">,
   nodes: readonly NodeDefinition[],
   { order, force, forceQuorumLoss }: RenewalOptions,
   startedAt: ReadonlyMap<string, number | undefined> = new Map(),
@@ -173,7 +173,7 @@ export function renewalRuns(
     operation: "renew",
     nodes: namesOf(nodes.filter(({ role }) => role === "master")),
     parameters: { force, forceQuorumLoss },
-    inputs: (name) => ({ since: since(name), days: clusterRenewalDays(plan.definition), together }),
+    inputs: (name) => ({ since: since(name), days: clusterRenewalDays(spec.definition), together }),
   };
   return [...together ? [masters] : oneByOne(masters), {
     operation: "renew_kubelet",

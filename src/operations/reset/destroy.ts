@@ -5,7 +5,7 @@ import { allNodes, type ClusterDefinition, namesOf } from "../../definition/clus
 import { quote } from "../../text.ts";
 import { UsageError } from "../../errors.ts";
 import type { DocumentFields } from "../../json_document.ts";
-import { ask, type Change, type Operation } from "../change.ts";
+import { ask, type Operation, type Plan } from "../plan.ts";
 import { otherClusterNote, type resetPlanDocument, type ResetRequest } from "./reset.ts";
 import { cleanRun } from "./reset_nodes.ts";
 
@@ -19,7 +19,7 @@ export interface DestroyRequest
 export function destroy(request: DestroyRequest): Operation {
   return {
     allowsOtherCluster: request.allowsOtherCluster,
-    prepare({ plan: { definition } }) {
+    prepare({ spec: { definition } }) {
       const { clusterName } = definition;
       if (request.confirm !== clusterName) {
         throw new UsageError(`--all destroys the cluster ${quote(clusterName)} and all its data`, [
@@ -33,8 +33,8 @@ export function destroy(request: DestroyRequest): Operation {
   };
 }
 
-function planDestruction(cluster: LiveCluster, request: DestroyRequest): Change {
-  const { plan: { definition }, assets: { directory }, runs: { failures }, ports } = cluster;
+function planDestruction(cluster: LiveCluster, request: DestroyRequest): Plan {
+  const { spec: { definition }, assets: { directory }, runs: { failures }, ports } = cluster;
   const names = namesOf(allNodes(definition));
   let retired: string | undefined;
   return {

@@ -10,9 +10,9 @@ import {
   namesOf,
   type NodeDefinition,
 } from "../../definition/cluster_definition.ts";
+import { peerUrl } from "../../spec/etcd_environment.ts";
 import { quoteAll } from "../../text.ts";
 import { PreconditionError } from "../../errors.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
 import type { NodeGreeting } from "../../runs/launcher.ts";
 
 /** A node to remove from the cluster. */

@@ -16,15 +16,15 @@ import type { EtcdMember } from "../../cluster/facts/etcd_members.ts";
 import { etcd, isApiReady, kubernetesNodes } from "../../cluster/facts/facts.ts";
 import { unlessDown } from "../../cluster/required_facts.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
+import { clusterSpec } from "../../spec/cluster_spec.ts";
+import { peerUrl } from "../../spec/etcd_environment.ts";
 import { linesIf, quote } from "../../text.ts";
 import { didYouMean } from "../../definition/suggest.ts";
 import { PreconditionError, UsageError } from "../../errors.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
-import { planCluster } from "../../plan/plan_cluster.ts";
-import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import { drainForecastFields, withDrainForecast } from "../drain_forecast.ts";
 import { loadBalancerStages } from "../load_balancers.ts";
+import { ask, type Operation, type Plan, type Stage } from "../plan.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import { noRelease, planAddressRelease } from "../virtual_ip.ts";
 import { planReset, type ResetPlan } from "./plan_reset.ts";
@@ -65,7 +65,7 @@ export function reset(request: ResetRequest): Operation {
   return {
     allowsOtherCluster,
     prepare(cluster) {
-      const { definition } = cluster.plan;
+      const { definition } = cluster.spec;
       confirmQuorumLoss(request.forceQuorumLoss, definition.clusterName);
       if (cluster.assets.clusterRecord === undefined) assertKnown(names, localNames(cluster));
       // Machines of another cluster can be cleaned before this cluster is installed.
@@ -75,13 +75,13 @@ export function reset(request: ResetRequest): Operation {
       );
     },
     plan: async (cluster) =>
-      withDrainForecast(cluster, await planChange(cluster, request), request.force),
+      withDrainForecast(cluster, await makePlan(cluster, request), request.force),
   };
 }
 
-async function planChange(cluster: LiveCluster, request: ResetRequest): Promise<Change> {
+async function makePlan(cluster: LiveCluster, request: ResetRequest): Promise<Plan> {
   const { names, cleans } = request;
-  const { definition } = cluster.plan;
+  const { definition } = cluster.spec;
   const { clusterName } = definition;
   const settings = { ...request, forceQuorumLoss: request.forceQuorumLoss !== undefined };
   const masters = definition.masters.filter(({ nodeName }) => !names.includes(nodeName));
@@ -102,7 +102,7 @@ async function planChange(cluster: LiveCluster, request: ResetRequest): Promise<
       ...release.stages,
       removalStage(cluster, plan, removal),
       ...(coordinator !== undefined && hasMasters
-        ? await loadBalancerStages(cluster, planCluster({ ...definition, masters }), names)
+        ? await loadBalancerStages(cluster, clusterSpec({ ...definition, masters }), names)
         : []),
     ],
     notes: release.notes,
@@ -148,7 +148,7 @@ export async function planRemoval(
   assertKnownToCluster(names, cluster, listed, members);
   if (message === undefined) assertNotRunningElsewhere(names, cluster, listed);
   return planReset({
-    definition: cluster.plan.definition,
+    definition: cluster.spec.definition,
     names,
     greetings: greetingsOf(cluster.runs),
     ready: new Set(seen.isApiReady.keys().filter((name) => seen.isApiReady.get(name))),
@@ -177,7 +177,7 @@ export function removalStage(cluster: LiveCluster, plan: ResetPlan, removal: Rem
     effects: plan.coordinator === undefined
       ? []
       : removal.names.map((node) => ({ kind: "leave", node, isForced: removal.settings.force })),
-    document: () => resetFields(cluster.plan.definition.clusterName, plan),
+    document: () => resetFields(cluster.spec.definition.clusterName, plan),
     check: async () => void await planRemoval(cluster, removal),
   };
 }
@@ -198,8 +198,8 @@ function planCleaning(names: readonly string[], cluster: LiveCluster): ResetPlan
 }
 
 /** Names of the nodes in the definition and in the assets. */
-function localNames({ plan, assets }: Pick<LoadedCluster, "plan" | "assets">): string[] {
-  return [...namesOf(allNodes(plan.definition)), ...removedNodes(assets.manifest, plan)];
+function localNames({ spec, assets }: Pick<LoadedCluster, "spec" | "assets">): string[] {
+  return [...namesOf(allNodes(spec.definition)), ...removedNodes(assets.manifest, spec)];
 }
 
 /**
@@ -216,7 +216,7 @@ function assertKnownToCluster(
   const local = localNames(cluster);
   const nodes = listed.map(({ name }) => name);
   // The member of a defined master must be removed by the master's name, so that its machine is cleaned too.
-  const urls = cluster.plan.definition.masters.map(peerUrl);
+  const urls = cluster.spec.definition.masters.map(peerUrl);
   const orphans = (members ?? []).filter((member) => !urls.includes(member.peerUrl));
   const orphanNames = orphans.flatMap(({ name, id }) => [name, id]);
   assertKnown(names, [...local, ...new Set([...nodes, ...orphanNames])]);
@@ -228,10 +228,10 @@ function assertKnownToCluster(
  */
 function assertNotRunningElsewhere(
   names: readonly string[],
-  { plan, runs }: LiveCluster,
+  { spec, runs }: LiveCluster,
   listed: readonly KubernetesNode[],
 ): void {
-  for (const { nodeName, privateIP } of allNodes(plan.definition)) {
+  for (const { nodeName, privateIP } of allNodes(spec.definition)) {
     if (!names.includes(nodeName) || !runs.failures.has(nodeName)) continue;
     const { ready, addresses = [] } = listed.find(({ name }) => name === nodeName) ?? {};
     if (ready !== "True" || addresses.length === 0 || addresses.includes(privateIP)) continue;

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import type { OperationName } from "../../plan/operations.ts";
 import { skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome, OnProgress } from "../../runs/run_events.ts";
 import type { ScriptInputs } from "../../runs/script_runs.ts";
+import type { OperationName } from "../../spec/scripts.ts";
 import { OperationSequence } from "../sequence.ts";
 import { runInOrder } from "../stage_runs.ts";
 import type { LeavingNode, ResetPlan } from "./plan_reset.ts";

@@ -27,7 +27,7 @@ export function isRestoring({ masters }: LiveCluster): boolean {
 /** @throws unless the snapshot of the upgrade is there, and still fits the cluster */
 export async function findSnapshot(rollback: Rollback): Promise<FittedSnapshot> {
   const { cluster, request } = rollback;
-  const { plan: { definition: { clusterName } }, ports, assets } = cluster;
+  const { spec: { definition: { clusterName } }, ports, assets } = cluster;
   const recorded = assets.clusterRecord?.lastUpgrade?.snapshot;
   if (recorded === undefined) {
     throw new PreconditionError(
@@ -76,7 +76,7 @@ async function findObjections(
   );
   const lasting = linesIf(
     [
-      from !== minorVersion(cluster.plan.definition.kubernetesVersion),
+      from !== minorVersion(cluster.spec.definition.kubernetesVersion),
       `the snapshot is only for Kubernetes ${from}`,
     ],
     [
@@ -104,7 +104,7 @@ function findCurable({ cluster, observed, differences, steps, versions }: Rollba
   return [
     ...linesIf(
       [
-        hasOtherSettings(cluster.assets.clusterRecord ?? {}, cluster.plan),
+        hasOtherSettings(cluster.assets.clusterRecord ?? {}, cluster.spec),
         "the definition has settings that are not applied; take them out, or run first: hakube apply --skip-upgrade DEFINITION",
       ],
     ),

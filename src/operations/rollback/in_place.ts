@@ -4,8 +4,8 @@ import { computeQuorum } from "../../cluster/quorum.ts";
 import { unlessDown } from "../../cluster/required_facts.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { linesIf } from "../../text.ts";
-import { ask, type Change, type Stage, type StageGuards } from "../change.ts";
 import { withDrainForecast } from "../drain_forecast.ts";
+import { ask, type Plan, type Stage, type StageGuards } from "../plan.ts";
 import { isPartial } from "../rollout/choose_nodes.ts";
 import { controlsOf } from "../rollout/controls.ts";
 import { paceNotes, workersAtOnce } from "../rollout/pace.ts";
@@ -25,9 +25,9 @@ import {
 } from "./rollback_parts.ts";
 
 /** Takes nodes back one after another, while the cluster stays in use. It loses nothing. */
-export async function rollBackInPlace(rollback: Rollback): Promise<Change> {
+export async function rollBackInPlace(rollback: Rollback): Promise<Plan> {
   const { cluster, request, steps, versions, observed } = rollback;
-  const { definition } = cluster.plan;
+  const { definition } = cluster.spec;
   const downloads = await planDownloads(cluster, returningNodes(steps));
   const width = Math.min(
     steps.workers.length,
@@ -71,7 +71,7 @@ function nodesStage(rollback: Rollback, width: number): Stage {
     title: "go back, one node after another",
     ...nodesGuards(rollback, names(broken)),
     repairs: returningNodes(steps),
-    plan: cluster.plan,
+    spec: cluster.spec,
     details: [
       ...describeChanged(broken).map((line) => `${line}; it is broken, so it is not drained`),
       ...describeChanged([...working(steps.workers), ...working(steps.masters), ...steps.etcd]),
@@ -90,7 +90,7 @@ function nodesStage(rollback: Rollback, width: number): Stage {
 
 /** The new version may be the reason why these nodes do not work. */
 function brokenNodes({ cluster, steps, observed }: Rollback): PlannedChange[] {
-  const ready = readyMasters(cluster.plan.definition, observed);
+  const ready = readyMasters(cluster.spec.definition, observed);
   const notReady = (unlessDown(observed.kubernetesNodes) ?? []).filter((one) =>
     one.ready !== "True"
   ).map(({ name }) => name);
@@ -104,7 +104,7 @@ function nodesGuards(
   { cluster, steps, observed }: Rollback,
   mayRepair: readonly string[],
 ): StageGuards {
-  const { definition } = cluster.plan;
+  const { definition } = cluster.spec;
   const mayBeCause = readyMasters(definition, observed).length === 0 &&
     namesOf(definition.masters).every((name) => mayRepair.includes(name));
   if (

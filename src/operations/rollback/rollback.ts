@@ -19,11 +19,11 @@ import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster
 import { compareVersions, minorVersion } from "../../definition/version.ts";
 import { hasUnknownSettings } from "../../earlier/clusters.ts";
 import { AssetsError, PreconditionError, UsageError } from "../../errors.ts";
-import { getRelease } from "../../plan/release_catalog.ts";
+import { getRelease } from "../../spec/release_catalog.ts";
 import { linesIf, listNames } from "../../text.ts";
-import { ask, type Change, type Operation, type Stage } from "../change.ts";
 import { bootScriptStage } from "../install/boot_script_stage.ts";
 import { nodesWithOtherScript } from "../install/boot_script_work.ts";
+import { ask, type Operation, type Plan, type Stage } from "../plan.ts";
 import { candidates, chosenNodes, isPartial } from "../rollout/choose_nodes.ts";
 import {
   type InstalledVersions,
@@ -44,45 +44,45 @@ export function rollback(request: RollbackRequest): Operation {
     installsKeys: true,
     prepare(cluster) {
       assertClusterInstalled(cluster);
-      assertClusterName(cluster.plan.definition.clusterName, request.confirmedName);
-      const nodes = candidates(cluster.plan, request);
+      assertClusterName(cluster.spec.definition.clusterName, request.confirmedName);
+      const nodes = candidates(cluster.spec, request);
       if (isPartial(request) && request.selector === undefined) assertOnlyWorkers(nodes);
       return nodes;
     },
     plan: (cluster) =>
       blameUnreachable(
         cluster,
-        candidates(cluster.plan, request),
-        () => planChange(cluster, request),
+        candidates(cluster.spec, request),
+        () => makePlan(cluster, request),
       ),
   };
 }
 
-async function planChange(current: LiveCluster, request: RollbackRequest): Promise<Change> {
+async function makePlan(current: LiveCluster, request: RollbackRequest): Promise<Plan> {
   const rollback = await readRollback(current, request);
   const { cluster, steps } = rollback;
   const last = cluster.assets.clusterRecord?.lastUpgrade;
   const restores = !isPartial(request) && (steps.needsSnapshot || isRestoring(cluster));
   const hasNoNodes = !restores && returningNodes(steps).length === 0;
   if (hasNoNodes && last === undefined) throw noUpgradeError(cluster);
-  const change = hasNoNodes && (isPartial(request) || isDeepStrictEqual(last?.from, last?.to))
-    ? idleChange(rollback)
+  const plan = hasNoNodes && (isPartial(request) || isDeepStrictEqual(last?.from, last?.to))
+    ? idlePlan(rollback)
     : await (restores ? rollBackWithSnapshot : rollBackInPlace)(rollback);
   return {
-    ...change,
+    ...plan,
     stages: [
-      ...change.stages,
-      ...change.stages.length === 0 ? [] : await bootScriptStages(rollback),
+      ...plan.stages,
+      ...plan.stages.length === 0 ? [] : await bootScriptStages(rollback),
     ],
     // The API says that their kubelets are old, but not which containerd they have.
     concerns: rollback.versions.nodes.map(({ node }) => node.nodeName),
     notes: [
-      ...change.notes ?? [],
+      ...plan.notes ?? [],
       ...definitionNotes(rollback),
       ...joinedWorkerNotes(rollback),
     ],
     nextSteps: () => [
-      ...change.nextSteps?.() ?? [],
+      ...plan.nextSteps?.() ?? [],
       "To test the cluster: hakube verify DEFINITION",
       ...linesIf([
         restores,
@@ -96,21 +96,21 @@ async function planChange(current: LiveCluster, request: RollbackRequest): Promi
 async function bootScriptStages(
   { cluster, request, observed, versions, steps }: Rollback,
 ): Promise<Stage[]> {
-  const { plan, assets, ports } = cluster;
+  const { spec, assets, ports } = cluster;
   if (isPartial(request) || hasUnknownSettings(assets.clusterRecord)) return [];
-  const changed = (await nodesWithOtherScript(cluster, allNodes(plan.definition))).map(({ node }) =>
+  const changed = (await nodesWithOtherScript(cluster, allNodes(spec.definition))).map(({ node }) =>
     node
   );
   // A node that cannot run its script must not block the way back.
   const work: Work = { kind: "boot-script", nodes: namesOf(changed) };
-  const blocked = findBlocking(observed, { plan, now: ports.clock.now() }, work).map(({ node }) =>
+  const blocked = findBlocking(observed, { spec, now: ports.clock.now() }, work).map(({ node }) =>
     node
   );
   const nodes = changed.filter(({ nodeName }) => !blocked.includes(nodeName));
   if (nodes.length === 0) return [];
   // A node that has had no turn in the upgrade may be older than the versions to which the others return.
   const returning = [...returningNodes(steps), ...steps.etcd.map(({ node }) => node)];
-  const postponed = changedNodes(planUpgrade(versions, targetVersions(plan.definition), 1))
+  const postponed = changedNodes(planUpgrade(versions, targetVersions(spec.definition), 1))
     .filter((name) => !returning.includes(name));
   return [
     await bootScriptStage(cluster, nodes, {
@@ -121,7 +121,7 @@ async function bootScriptStages(
   ];
 }
 
-function idleChange(rollback: Rollback): Change {
+function idlePlan(rollback: Rollback): Plan {
   const chosen = isPartial(rollback.request) ? "these nodes" : "all nodes";
   const nodes = rollback.observed.failures.size > 0 ? "the nodes that answered" : chosen;
   return {
@@ -136,7 +136,7 @@ function idleChange(rollback: Rollback): Change {
 
 async function readRollback(current: LiveCluster, request: RollbackRequest): Promise<Rollback> {
   const cluster = isPartial(request) ? withOldVersions(current) : current;
-  const { clusterName, masters } = current.plan.definition;
+  const { clusterName, masters } = current.spec.definition;
   if (!isPartial(request) && current.masters.length < masters.length) {
     throw new PreconditionError(
       `all masters of "${clusterName}" must answer, because each may have a new version`,
@@ -150,7 +150,7 @@ async function readRollback(current: LiveCluster, request: RollbackRequest): Pro
   }
   await refreshGreetings(current);
   const compared = await compareLiveCluster(current);
-  const chosen = chosenNodes(current.plan, request, compared.observed.kubernetesNodes);
+  const chosen = chosenNodes(current.spec, request, compared.observed.kubernetesNodes);
   if (isPartial(request)) assertOnlyWorkers(chosen);
   const all = installedVersions(current, compared.observed);
   assertRecordIsCurrent(current, all);
@@ -160,15 +160,15 @@ async function readRollback(current: LiveCluster, request: RollbackRequest): Pro
     cluster,
     request,
     versions,
-    steps: planRollback(versions.nodes, targetVersions(cluster.plan.definition)),
+    steps: planRollback(versions.nodes, targetVersions(cluster.spec.definition)),
   };
 }
 
 /** Workers that go back alone get the old repositories and images. Their files stay those of the definition. */
 function withOldVersions(cluster: LiveCluster): LiveCluster {
-  const { plan, assets: { clusterRecord } } = cluster;
+  const { spec, assets: { clusterRecord } } = cluster;
   if (clusterRecord?.lastUpgrade === undefined) throw noUpgradeError(cluster);
-  if (plan.definition.pack !== undefined) {
+  if (spec.definition.pack !== undefined) {
     throw new PreconditionError(
       "workers cannot go back alone, because all nodes use one pack, which has only one version",
       [
@@ -176,8 +176,8 @@ function withOldVersions(cluster: LiveCluster): LiveCluster {
       ],
     );
   }
-  const definition = { ...plan.definition, ...versionsOf(clusterRecord.lastUpgrade.from) };
-  return { ...cluster, plan: { ...plan, definition, release: getRelease(definition) } };
+  const definition = { ...spec.definition, ...versionsOf(clusterRecord.lastUpgrade.from) };
+  return { ...cluster, spec: { ...spec, definition, release: getRelease(definition) } };
 }
 
 function assertOnlyWorkers(nodes: readonly NodeDefinition[]): void {
@@ -217,8 +217,8 @@ function noUpgradeError({ assets }: LiveCluster): PreconditionError {
   );
 }
 
-function definitionNotes({ cluster: { plan, assets }, request }: Rollback): string[] {
-  const { etcdVersion } = plan.definition;
+function definitionNotes({ cluster: { spec, assets }, request }: Rollback): string[] {
+  const { etcdVersion } = spec.definition;
   return linesIf(
     [
       request.edits.length > 0,
@@ -237,7 +237,7 @@ function definitionNotes({ cluster: { plan, assets }, request }: Rollback): stri
 }
 
 function joinedWorkerNotes(
-  { cluster: { plan: { definition } }, observed, request }: Rollback,
+  { cluster: { spec: { definition } }, observed, request }: Rollback,
 ): string[] {
   const defined = namesOf(allNodes(definition));
   const newer = (unlessDown(observed.kubernetesNodes) ?? [])

@@ -6,9 +6,9 @@ import type { ComparedCluster } from "../../cluster/compare/compare_live_cluster
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { PreconditionError } from "../../errors.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
-import type { Change, Stage } from "../change.ts";
 import { drainForecastFields } from "../drain_forecast.ts";
 import type { RestoreRequest } from "../etcd/restore.ts";
+import type { Plan, Stage } from "../plan.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import type { NodeChoice } from "../rollout/choose_nodes.ts";
 import type { Pace } from "../rollout/pace.ts";
@@ -50,7 +50,7 @@ export interface RollbackRequest extends Pace, NodeChoice, Omit<RestoreRequest, 
 
 /** Everything that the stages are made from. */
 export interface Rollback extends ComparedCluster {
-  /** Its plan has the old versions. */
+  /** Its spec has the old versions. */
   readonly cluster: LiveCluster;
   readonly request: RollbackRequest;
   /** Those of the chosen nodes. */
@@ -64,7 +64,7 @@ export function rollbackFields(
 ): DocumentFields<typeof rollbackPlanDocument> {
   return {
     kind: "RollbackPlan",
-    clusterName: cluster.plan.definition.clusterName,
+    clusterName: cluster.spec.definition.clusterName,
     workers,
     masters,
     etcd,
@@ -79,11 +79,11 @@ export function describeChanged(changed: readonly PlannedChange[]): string[] {
 
 /** Gives these nodes the old versions. @param restores whether the API may be down, because a snapshot is restored */
 export function rollbackRun(
-  { plan }: LiveCluster,
+  { spec }: LiveCluster,
   nodes: readonly string[],
   restores: boolean,
 ): Run {
-  const { kubernetes, containerd } = targetVersions(plan.definition);
+  const { kubernetes, containerd } = targetVersions(spec.definition);
   return { operation: "roll_back_node", nodes, parameters: { kubernetes, containerd, restores } };
 }
 
@@ -91,9 +91,9 @@ export function rollbackRun(
 export async function planDownloads(
   cluster: LiveCluster,
   nodes: readonly string[],
-): Promise<Pick<Change, "stages" | "checkMachines">> {
+): Promise<Pick<Plan, "stages" | "checkMachines">> {
   if (nodes.length === 0) return { stages: [] };
-  const { plan } = cluster;
+  const { spec } = cluster;
   const service = await planPackService(cluster, { startsMirrors: true }).catch(
     (error: unknown) => {
       if (error instanceof PreconditionError) {
@@ -105,11 +105,11 @@ export async function planDownloads(
       throw error;
     },
   );
-  const { kubernetes, containerd } = targetVersions(plan.definition);
+  const { kubernetes, containerd } = targetVersions(spec.definition);
   const stage: Stage = {
     title: "download the old packages and images",
     details: [],
-    plan,
+    spec,
     runs: [{ operation: "fetch_old_versions", nodes, parameters: { kubernetes, containerd } }],
   };
   return {
@@ -119,8 +119,8 @@ export async function planDownloads(
 }
 
 /** Records that the whole cluster has the versions of its definition again. */
-export async function recordRollback({ plan, assets, ports }: LiveCluster): Promise<void> {
-  const versions = versionsOf(plan.definition);
+export async function recordRollback({ spec, assets, ports }: LiveCluster): Promise<void> {
+  const versions = versionsOf(spec.definition);
   await amendRecord(
     ports,
     assets.directory,

@@ -4,10 +4,10 @@ import { unlessDown } from "../../cluster/required_facts.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { newSnapshotPath, saveSnapshot } from "../../snapshots/take_snapshot.ts";
 import { linesIf } from "../../text.ts";
-import type { Change, Stage } from "../change.ts";
-import { planData, type PlannedRestore, restoreChange } from "../etcd/restore.ts";
+import { planData, type PlannedRestore, restorePlan } from "../etcd/restore.ts";
 import { backupDirectory } from "../etcd/restore_etcd.ts";
 import { describeRepairs } from "../etcd/restore_plan.ts";
+import type { Plan, Stage } from "../plan.ts";
 import { findSnapshot } from "./find_snapshot.ts";
 import { returningNodes } from "./plan_rollback.ts";
 import {
@@ -20,9 +20,9 @@ import {
 } from "./rollback_parts.ts";
 
 /** Takes the workers back, and then the masters together with the snapshot of the upgrade. */
-export async function rollBackWithSnapshot(rollback: Rollback): Promise<Change> {
+export async function rollBackWithSnapshot(rollback: Rollback): Promise<Plan> {
   const { cluster, request, steps, observed } = rollback;
-  const { clusterName, masters } = cluster.plan.definition;
+  const { clusterName, masters } = cluster.spec.definition;
   const snapshot = await findSnapshot(rollback);
   const planned = await planData(
     cluster,
@@ -30,7 +30,7 @@ export async function rollBackWithSnapshot(rollback: Rollback): Promise<Change> 
     request.takeOver,
     rollbackRun(cluster, namesOf(masters), true),
   );
-  const restore = restoreChange(cluster, planned, {
+  const restore = restorePlan(cluster, planned, {
     title: "stop all masters, and start them with the old versions and the snapshot",
     details: describeChanged([...steps.masters, ...steps.etcd]),
     after: () => recordRollback(cluster),
@@ -67,8 +67,8 @@ function describeLoss(
   { cluster, steps }: Rollback,
   { snapshot, claims, inputs }: PlannedRestore,
   newSnapshot: string | undefined,
-): Pick<Change, "notes" | "hints" | "confirmation" | "nextSteps"> {
-  const { clusterName } = cluster.plan.definition;
+): Pick<Plan, "notes" | "hints" | "confirmation" | "nextSteps"> {
+  const { clusterName } = cluster.spec.definition;
   const [resumes, copy] = [claims.resumed !== undefined, backupDirectory(inputs)];
   const time = snapshot.record?.takenAt.replace(/T(\d+:\d+).*/, " $1 UTC") ??
     "the start of the upgrade";

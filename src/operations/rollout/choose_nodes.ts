@@ -5,7 +5,7 @@ import { selectNodes } from "../../cluster/select_nodes.ts";
 import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { UsageError } from "../../errors.ts";
 import { parseLabelSelector } from "../../formats/label_selector.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import { listNames, quote } from "../../text.ts";
 
 /** The nodes that the user wants. A node must meet all conditions, so a choice without any has all nodes. */
@@ -23,11 +23,11 @@ export function isPartial({ names, role, selector }: NodeChoice): boolean {
 
 /** The nodes that a choice can have, as far as the definition tells. @throws UsageError if there are none */
 export function candidates(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   { names, role, selector }: NodeChoice,
 ): NodeDefinition[] {
   if (selector !== undefined) parseLabelSelector(selector);
-  const nodes = selectNodes(plan, names).filter((node) => (role ?? node.role) === node.role);
+  const nodes = selectNodes(spec, names).filter((node) => (role ?? node.role) === node.role);
   if (nodes.length > 0) return nodes;
   throw new UsageError(
     names.length > 0 ? `none of the named nodes is a ${role}` : `the definition has no ${role}`,
@@ -37,11 +37,11 @@ export function candidates(
 
 /** Also applies the selector, to the labels in the cluster. @throws UsageError if no node is left */
 export function chosenNodes(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   choice: NodeChoice,
   listed: Fact<readonly KubernetesNode[]>,
 ): NodeDefinition[] {
-  const nodes = candidates(plan, choice);
+  const nodes = candidates(spec, choice);
   if (choice.selector === undefined) return nodes;
   const matches = parseLabelSelector(choice.selector);
   const names = new Set(

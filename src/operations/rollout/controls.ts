@@ -10,7 +10,7 @@ export function controlsOf(
   cluster: LiveCluster,
   { drainSeconds, pauses, skipsCheck }: Pace,
 ): Controls {
-  const { plan, confirm } = cluster;
+  const { spec, confirm } = cluster;
   if (pauses && confirm === undefined) {
     throw new UsageError("--pause needs a terminal, to ask between the nodes", [
       "in a script, name the nodes of each step, or set applicationCheck in the definition",
@@ -30,7 +30,7 @@ export function controlsOf(
   };
   return {
     drainSeconds,
-    checkSeconds: skipsCheck ? undefined : plan.definition.applicationCheck?.seconds,
+    checkSeconds: skipsCheck ? undefined : spec.definition.applicationCheck?.seconds,
     findMasters: () => findCoordinators(cluster),
     pause: pauses ? pause : undefined,
   };

@@ -1,6 +1,6 @@
 import { type Semaphore, semaphore } from "../../concurrency.ts";
-import type { OperationName } from "../../plan/operations.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
+import type { OperationName } from "../../spec/scripts.ts";
 import { type ScriptValues, toInputs } from "../planned_scripts.ts";
 import { OperationSequence } from "../sequence.ts";
 

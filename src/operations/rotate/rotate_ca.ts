@@ -8,13 +8,13 @@ import { blameUnreachable } from "../../cluster/preconditions.ts";
 import { required } from "../../cluster/required_facts.ts";
 import { undefinedNodes } from "../../cluster/rules/node_rules.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
-import type { Operation } from "../change.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
+import type { Operation } from "../plan.ts";
 import { renewalRuns } from "../renew/renew_certificates.ts";
 import type { Run } from "../stage_runs.ts";
 import { rotate, type RotationDescription } from "./rotate_shared_key.ts";
 import { linesIf, quoteAll } from "../../text.ts";
 import { PreconditionError } from "../../errors.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
 import { parseControlPlaneFlags } from "../../cluster/facts/control_plane_flags.ts";
 
 const renewal = { order: "one by one", force: false, forceQuorumLoss: false } as const;
@@ -31,14 +31,14 @@ export function rotateCA(finish: boolean): Operation {
     assertPossible: (cluster) =>
       blameUnreachable(
         cluster,
-        allNodes(cluster.plan.definition),
+        allNodes(cluster.spec.definition),
         () => assertOwnSigningCA(cluster),
       ),
     async describe(cas, cluster) {
       const described = describe(
         await cas.state(),
         finish,
-        cluster.plan.definition.autoscaling !== undefined,
+        cluster.spec.definition.autoscaling !== undefined,
       );
       return described.removesCAs
         ? described
@@ -89,10 +89,10 @@ function describe(
 async function noteOtherNodes(cluster: LiveCluster): Promise<string[]> {
   const listed = await blameUnreachable(
     cluster,
-    allNodes(cluster.plan.definition),
+    allNodes(cluster.spec.definition),
     async () => required((await observe(cluster, { kubernetesNodes })).kubernetesNodes),
   );
-  const names = undefinedNodes(cluster.plan.definition, listed).map(({ name }) => name);
+  const names = undefinedNodes(cluster.spec.definition, listed).map(({ name }) => name);
   return linesIf([
     names.length > 0,
     `Before --finish, add these nodes of the cluster to the definition, or reset them: ${
@@ -103,7 +103,7 @@ async function noteOtherNodes(cluster: LiveCluster): Promise<string[]> {
 
 /** Renews the certificates on one master after another, then those of all kubelets. */
 function renewAll(cluster: LiveCluster, state: RotationState): Run[] {
-  const { definition } = cluster.plan;
+  const { definition } = cluster.spec;
   const nodes = state === "only" ? namesOf(definition.masters).slice(0, 1) : [];
   return [...renewalRuns(cluster, withoutGone(cluster, allNodes(definition)), renewal), {
     operation: "remove_old_cas",

@@ -3,11 +3,11 @@ import { firstReleaseAnswer } from "../../../tests/support/samples/first_release
 import { controlPlaneManifests } from "../../../tests/support/samples/observed_masters.ts";
 import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { clusterSettings } from "../../assets/cluster_settings.ts";
-import { planCluster } from "../../plan/plan_cluster.ts";
+import { clusterSpec } from "../../spec/cluster_spec.ts";
 import { assertSeparateSigningCA } from "./rotate_ca.ts";
 
 const first = firstReleaseAnswer();
-const controlPlane = controlPlaneManifests(clusterSettings(planCluster(resolvedDefinition())));
+const controlPlane = controlPlaneManifests(clusterSettings(clusterSpec(resolvedDefinition())));
 const current = { ...first, controlPlane };
 
 function check(...masters: readonly (typeof first)[]): void {

@@ -6,15 +6,15 @@ import {
 } from "../../assets/rotate_shared_keys.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
-import type { Operation } from "../change.ts";
+import type { Operation } from "../plan.ts";
 import { oneByOne } from "../stage_runs.ts";
 import { rotate, type RotationDescription } from "./rotate_shared_key.ts";
 
 /** Installs the keys on one master after another. */
 const onMasters = {
   nodes: ({ masters }: ClusterDefinition) => masters,
-  runs: ({ plan }: LiveCluster) =>
-    oneByOne({ operation: "use_keys", nodes: namesOf(plan.definition.masters) }),
+  runs: ({ spec }: LiveCluster) =>
+    oneByOne({ operation: "use_keys", nodes: namesOf(spec.definition.masters) }),
 };
 
 /** Replaces the key that encrypts Secrets, and encrypts all of them again. */

@@ -22,7 +22,7 @@ import {
   type NodeDefinition,
 } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
-import { ask, type Change, type Operation } from "../change.ts";
+import { ask, type Operation, type Plan } from "../plan.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { type Run, runInOrder, scriptsIn } from "../stage_runs.ts";
 import type { RotationPlan } from "./rotation_plan.ts";
@@ -102,7 +102,7 @@ export function rotate<Key extends SharedKeyAssets>(rotation: Rotation<Key>): Op
   return {
     installsKeys: true,
     prepare(cluster) {
-      const { definition } = cluster.plan;
+      const { definition } = cluster.spec;
       const record = assertClusterInstalled(cluster);
       if (record.recovery !== undefined) throw unfinishedRecoveryError(cluster.assets.directory);
       if (rotation.name === "encryption-key") assertEncrypted(definition, record);
@@ -115,13 +115,13 @@ export function rotate<Key extends SharedKeyAssets>(rotation: Rotation<Key>): Op
 async function planRotation<Key extends SharedKeyAssets>(
   cluster: LiveCluster,
   rotation: Rotation<Key>,
-): Promise<Change> {
-  const { plan, assets: { directory }, ports } = cluster;
-  const { clusterName } = plan.definition;
+): Promise<Plan> {
+  const { spec, assets: { directory }, ports } = cluster;
+  const { clusterName } = spec.definition;
   await refreshGreetings(cluster);
-  const nodes = namesOf(withoutGone(cluster, rotation.nodes(plan.definition)));
+  const nodes = namesOf(withoutGone(cluster, rotation.nodes(spec.definition)));
   await rotation.assertPossible?.(cluster);
-  const key = rotation.open({ plan, directory, ports });
+  const key = rotation.open({ spec, directory, ports });
   const { action, lines: [heading, ...notes], removesCAs } = await rotation.describe(key, cluster);
   const newKeys: Work = { kind: "new-keys", nodes };
   const alsoNeeds: Work[] = removesCAs ? [newKeys, { kind: "remove-cas", nodes }] : [newKeys];
@@ -173,7 +173,7 @@ function rotationRuns<Key extends SharedKeyAssets>(
   rotation: Rotation<Key>,
   key: Key,
 ): RotationRuns {
-  const { masters, snapshots } = cluster.plan.definition;
+  const { masters, snapshots } = cluster.spec.definition;
   const nodes = namesOf(masters).slice(0, 1);
   return {
     inState: (state) => rotation.runs(cluster, state),
@@ -215,7 +215,7 @@ async function runRotation(
         await saveSnapshot(cluster, file);
         lines.push(`saved a new snapshot of etcd: ${file}`);
       }
-      if (cluster.plan.definition.recipients.length === 0) {
+      if (cluster.spec.definition.recipients.length === 0) {
         lines.push(
           "older copies of the assets lack the new key; export them again: hakube assets export FILE",
         );

@@ -4,13 +4,13 @@ import { lostWorkerHints, withoutGone } from "../../cluster/lost_workers.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";
 import { selectNodes } from "../../cluster/select_nodes.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
+import { getNodeSpec } from "../../spec/spec.ts";
 import { formatCount } from "../../text.ts";
 import { ConnectionError } from "../../errors.ts";
-import { getNodePlan } from "../../plan/plan.ts";
 import { mergedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome, OnProgress } from "../../runs/run_events.ts";
 import type { ScriptRuns } from "../../runs/script_runs.ts";
-import { ask, type Change, type Operation } from "../change.ts";
+import { ask, type Operation, type Plan } from "../plan.ts";
 import { scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 import type { RotationPlan } from "./rotation_plan.ts";
@@ -20,21 +20,21 @@ export function replaceSshKeys(): Operation {
   return {
     async prepare(cluster, ports) {
       assertClusterInstalled(cluster);
-      const started = await new SshKeyAssets(cluster.plan, cluster.assets.directory, ports)
+      const started = await new SshKeyAssets(cluster.spec, cluster.assets.directory, ports)
         .started();
-      return selectNodes(cluster.plan, namesOf(started));
+      return selectNodes(cluster.spec, namesOf(started));
     },
-    plan: planChange,
+    plan: makePlan,
   };
 }
 
-async function planChange(cluster: LiveCluster): Promise<Change> {
-  const { plan, assets, ports, runs: { failures } } = cluster;
-  const { clusterName } = plan.definition;
-  const keys = new SshKeyAssets(plan, assets.directory, ports);
+async function makePlan(cluster: LiveCluster): Promise<Plan> {
+  const { spec, assets, ports, runs: { failures } } = cluster;
+  const { clusterName } = spec.definition;
+  const keys = new SshKeyAssets(spec, assets.directory, ports);
   const started = await keys.started();
   const action = started.length === 0 ? "start" : "continue";
-  const names = namesOf(withoutGone(cluster, selectNodes(plan, namesOf(started))));
+  const names = namesOf(withoutGone(cluster, selectNodes(spec, namesOf(started))));
   await refreshGreetings(cluster);
   const document = sshKeysPlan({ clusterName, action }, names, failures);
   const run = async (sequence: OperationSequence): Promise<void> => {
@@ -48,7 +48,7 @@ async function planChange(cluster: LiveCluster): Promise<Change> {
         finish: (done) => keys.finish(done),
       },
       logIn: ({ nodeName, privateKey }) =>
-        cluster.tryLogin(getNodePlan(plan, nodeName).node, privateKey),
+        cluster.tryLogin(getNodeSpec(spec, nodeName).node, privateKey),
       onEvent: cluster.show,
     });
     sequence.add(...outcomes);

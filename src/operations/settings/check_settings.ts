@@ -17,14 +17,14 @@ import type { StateAnswer } from "../../cluster/facts/state_protocol.ts";
 import { unlessDown } from "../../cluster/required_facts.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
-import type { StageGuards } from "../change.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
+import type { StageGuards } from "../plan.ts";
 import { installedVersions, targetVersions } from "../upgrade/installed_versions.ts";
 import { interruptedMasters } from "../upgrade/plan_upgrade.ts";
 
 /** The settings of each master that has answered, together with those that the cluster stores. By the master's name. */
 export function settingsOfMasters(
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   { nodes, stored }: ObservedState,
 ): Map<string, StateAnswer<"settings">> {
   const { cluster = "", kubelet = "", kubeProxy = "" } = unlessDown(stored) ?? {};
@@ -39,13 +39,13 @@ export function settingsOfMasters(
  * @throws AssetsError if the definition changes one of them that is fixed
  */
 export function findCorrectedSettings(
-  { plan, assets: { clusterRecord, directory } }: LiveCluster,
+  { spec, assets: { clusterRecord, directory } }: LiveCluster,
   observed: ObservedState,
 ): RecordedSettings | undefined {
-  const answers = settingsOfMasters(plan, observed);
-  const corrected = correctedSettings(clusterRecord ?? {}, plan, answers);
-  const { clusterName } = plan.definition;
-  assertFixedSettings(corrected && { ...corrected, clusterName }, plan, directory);
+  const answers = settingsOfMasters(spec, observed);
+  const corrected = correctedSettings(clusterRecord ?? {}, spec, answers);
+  const { clusterName } = spec.definition;
+  assertFixedSettings(corrected && { ...corrected, clusterName }, spec, directory);
   return corrected;
 }
 
@@ -58,7 +58,7 @@ export function settingsGuards(
   { observed, differences }: ComparedCluster,
   nodes: readonly string[],
 ): StageGuards {
-  const { definition } = cluster.plan;
+  const { definition } = cluster.spec;
   const excused = affectedNodes(inSettings(differences).filter(({ isOwn }) => isOwn));
   const masters = namesOf(definition.masters).filter((name) => nodes.includes(name));
   const members = unlessDown(observed.etcd) ?? [];
@@ -91,7 +91,7 @@ const lossOfApply: Loss = {
 
 /** @throws PreconditionError if a person has added settings to the control plane or to ConfigMaps, or may have */
 export function assertNothingIsLost(
-  { plan: { definition: { clusterName } } }: Pick<LiveCluster, "plan">,
+  { spec: { definition: { clusterName } } }: Pick<LiveCluster, "spec">,
   { differences }: { readonly differences: readonly Difference[] },
   { isLost, removal }: Loss = lossOfApply,
 ): void {
@@ -124,7 +124,7 @@ export function assertSettingsAreKnown(
 
 /** Whether the encryption of Secrets has to be turned on, or is not complete. */
 export function startsEncryption(
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   record: Pick<ClusterRecord, "settings" | "encryption"> | undefined,
 ): boolean {
   return definition.encryptionAtRest &&

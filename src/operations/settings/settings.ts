@@ -31,9 +31,9 @@ import { configuredFlags } from "../../cluster/compare/control_plane_settings.ts
 import { controlPlanePrograms } from "../../cluster/facts/control_plane_flags.ts";
 import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { parseEndpoint } from "../../definition/endpoint.ts";
-import { assetPaths, type ClusterPlan } from "../../plan/plan.ts";
-import { planCluster } from "../../plan/plan_cluster.ts";
-import type { Stage } from "../change.ts";
+import { clusterSpec } from "../../spec/cluster_spec.ts";
+import { assetPaths, type ClusterSpec } from "../../spec/spec.ts";
+import type { Stage } from "../plan.ts";
 import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
 import type { OperationSequence } from "../sequence.ts";
 import { scriptsIn } from "../stage_runs.ts";
@@ -51,13 +51,13 @@ export const settingFields = {
 /** Describes the settings that will change. */
 export function describeChanges(
   record: RecordedSettings,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
 ): z.infer<z.ZodObject<typeof settingFields>>[] {
-  return settingChanges(record, plan).map(({ name, from, to }) => ({
+  return settingChanges(record, spec).map(({ name, from, to }) => ({
     name,
     from: from === undefined ? undefined : formatSetting(from),
     to: to === undefined ? undefined : formatSetting(to),
-    isNewDefault: isNewDefault({ name, from }, plan),
+    isNewDefault: isNewDefault({ name, from }, spec),
   }));
 }
 
@@ -77,10 +77,10 @@ export interface SettingsRequest {
 
 /** Gives nodes the Kubernetes settings of the definition, and records them in the assets. */
 export function settingsStage(cluster: LiveCluster, request: SettingsRequest): Stage {
-  const { plan } = cluster;
+  const { spec } = cluster;
   const { record, differences, nodes } = request;
   const affected = new Set(affectedNodes(differences));
-  const forAll = concernsWorkers(record, plan) || differsInCluster(differences, "kubelet");
+  const forAll = concernsWorkers(record, spec) || differsInCluster(differences, "kubelet");
   const changed = nodes.filter(({ role, nodeName }) =>
     role === "master" || forAll || affected.has(nodeName)
   );
@@ -91,9 +91,9 @@ export function settingsStage(cluster: LiveCluster, request: SettingsRequest): S
     }; a change that harms its first node is undone`,
     ...settingsGuards(cluster, request.inEffect, namesOf(nodes)),
     repairs: affectedNodes(differences.filter(({ isOwn }) => isOwn)),
-    details: describeSettings(plan, request),
+    details: describeSettings(spec, request),
     listsAll: true,
-    plan: withOldNames(plan, oldAddresses(record, plan)),
+    spec: withOldNames(spec, oldAddresses(record, spec)),
     async check() {
       const inEffect = await compareLiveCluster(cluster);
       if (!request.removesSettings) assertNothingIsLost(cluster, inEffect);
@@ -109,17 +109,17 @@ export function settingsStage(cluster: LiveCluster, request: SettingsRequest): S
 
 /** @param corrected replaces the record in the assets, unless that is right already */
 function settingsScripts(
-  { plan, assets }: LiveCluster,
+  { spec, assets }: LiveCluster,
   corrected: RecordedSettings,
 ): PlannedScript[] {
-  const masters = namesOf(plan.definition.masters);
+  const masters = namesOf(spec.definition.masters);
   const records = [corrected, assets.clusterRecord ?? corrected];
   const encrypts = records.some((record) =>
-    startsEncryption(plan, { ...assets.clusterRecord, ...record })
+    startsEncryption(spec, { ...assets.clusterRecord, ...record })
   );
   return scriptsOf([
-    records.some((record) => startsCheckingKubelets(record, plan)) && "renew_kubelet",
-    records.some((record) => oldAddresses(record, plan).length > 0) && "api_address",
+    records.some((record) => startsCheckingKubelets(record, spec)) && "renew_kubelet",
+    records.some((record) => oldAddresses(record, spec).length > 0) && "api_address",
     "apply_settings",
     "undo_settings",
   ]).concat(
@@ -132,8 +132,8 @@ function settingsScripts(
   );
 }
 
-function describeSettings(plan: ClusterPlan, { record, differences }: SettingsRequest): string[] {
-  const changes = describeChanges(record, plan);
+function describeSettings(spec: ClusterSpec, { record, differences }: SettingsRequest): string[] {
+  const changes = describeChanges(record, spec);
   // What the cluster lacks because of these changes is not listed again.
   const isCovered = ({ setting, isOwn, isManual, isInDaemonSet }: SettingDifference): boolean =>
     !isOwn && !isManual && !isInDaemonSet &&
@@ -159,36 +159,36 @@ function differsInCluster(
 }
 
 /** Whether workers may have to change too, and not only the programs of the control plane. */
-function concernsWorkers(record: RecordedSettings, plan: ClusterPlan): boolean {
+function concernsWorkers(record: RecordedSettings, spec: ClusterSpec): boolean {
   const isControlPlane = ({ name }: SettingChange): boolean =>
     controlPlanePrograms.some((program) => name.startsWith(`${program}.`));
   return !isComplete(record) || record.unfinished !== undefined ||
-    startsCheckingKubelets(record, plan) || !settingChanges(record, plan).every(isControlPlane);
+    startsCheckingKubelets(record, spec) || !settingChanges(record, spec).every(isControlPlane);
 }
 
-function startsCheckingKubelets(record: RecordedSettings, plan: ClusterPlan): boolean {
+function startsCheckingKubelets(record: RecordedSettings, spec: ClusterSpec): boolean {
   const checks = (settings: ClusterSettings): boolean =>
     configuredFlags(settings).apiServer.some(({ name }) =>
       name === "kubelet-certificate-authority"
     );
-  return checks(clusterSettings(plan)) && !appliedSettings(record).every(checks);
+  return checks(clusterSettings(spec)) && !appliedSettings(record).every(checks);
 }
 
 /** Until all nodes use the new address of the API, its certificates need the old ones too. They keep them afterwards. */
-function withOldNames(plan: ClusterPlan, addresses: readonly string[]): ClusterPlan {
-  if (addresses.length === 0) return plan;
-  const { definition } = plan;
+function withOldNames(spec: ClusterSpec, addresses: readonly string[]): ClusterSpec {
+  if (addresses.length === 0) return spec;
+  const { definition } = spec;
   const names = addresses.map((address) => parseEndpoint(address).host);
-  return planCluster({ ...definition, masterFQDNs: [...definition.masterFQDNs, ...names] });
+  return clusterSpec({ ...definition, masterFQDNs: [...definition.masterFQDNs, ...names] });
 }
 
 async function changeSettings(
   sequence: OperationSequence,
-  { plan, assets, ports }: LiveCluster,
+  { spec, assets, ports }: LiveCluster,
   { nodes, differences, maxUnavailable }: SettingsRequest,
 ): Promise<void> {
   const before: RecordedSettings = assets.clusterRecord ?? {};
-  const settings = clusterSettings(plan);
+  const settings = clusterSettings(spec);
   const applied = appliedSettings(before);
   // If this is interrupted, and the definition is changed back, the next run must still check all nodes.
   const unfinished = [
@@ -202,7 +202,7 @@ async function changeSettings(
       replaceSettings(ports, assets.directory, { unfinished, settings, encryption })
     );
   await record(current, stage);
-  const encryption = !startsEncryption(plan, assets.clusterRecord) ? undefined : {
+  const encryption = !startsEncryption(spec, assets.clusterRecord) ? undefined : {
     keyName: parseEncryptionKeys(await assets.readLine(assetPaths.encryptionKey))[0]?.name ?? "",
     stage,
     // From now on, encryption cannot be turned off.
@@ -218,8 +218,8 @@ async function changeSettings(
     masters: namesOf(master),
     workers: namesOf(worker),
     maxUnavailable,
-    oldAddresses: oldAddresses(before, plan),
-    needsNodeCertificates: startsCheckingKubelets(before, plan),
+    oldAddresses: oldAddresses(before, spec),
+    needsNodeCertificates: startsCheckingKubelets(before, spec),
     kubeletFlags: [...new Set(differences.flatMap(({ kubeletFlag }) => kubeletFlag ?? []))],
     changesKubelet: changes("kubelet"),
     firstKubelet: changes("kubelet")

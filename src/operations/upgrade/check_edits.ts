@@ -8,7 +8,7 @@ import {
 import { shorten } from "../../cluster/compare/setting_differences.ts";
 import type { NodeInEffect } from "../../cluster/facts/node_in_effect.ts";
 import { PreconditionError } from "../../errors.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import { assertSettingsAreKnown } from "../settings/check_settings.ts";
 import type { UpgradePlan } from "./plan_upgrade.ts";
 
@@ -17,17 +17,17 @@ import type { UpgradePlan } from "./plan_upgrade.ts";
  * @throws PreconditionError if a flag or a volume is only in the manifests of a master, or may be
  */
 export function assertManifestsCanChange(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   nodes: ReadonlyMap<string, NodeInEffect>,
   differences: readonly Difference[],
 ): void {
-  const { clusterName, kubernetesVersion, masters } = plan.definition;
+  const { clusterName, kubernetesVersion, masters } = spec.definition;
   const pending = masters.flatMap(({ nodeName }) => {
     const found = nodes.get(nodeName)?.controlPlane;
     const isDone = found?.controlPlane.includes(`kube-apiserver:v${kubernetesVersion}\n`);
     return found === undefined || isDone ? [] : [{ nodeName, diff: found.manifests }];
   });
-  if (pending.length === 0 || hasPatches(plan)) return;
+  if (pending.length === 0 || hasPatches(spec)) return;
   const lost = pending.flatMap(({ nodeName, diff }) =>
     removedSettings(diff).map((one) => `${nodeName}: ${shorten(one)} in /etc/kubernetes/manifests`)
   );

@@ -19,7 +19,7 @@ const concurrency = 32;
  * @throws PreconditionError
  */
 export async function assertPackagesExist(
-  { plan: { definition }, runs, userSecrets: { credentials }, ports: { clock } }: LiveCluster,
+  { spec: { definition }, runs, userSecrets: { credentials }, ports: { clock } }: LiveCluster,
   names: readonly string[],
   pack: PackSupport | undefined,
   purpose: "upgrade" | "rollback" = "upgrade",

@@ -3,8 +3,8 @@ import { etcdSettingChanges } from "../../cluster/compare/compare_etcd.ts";
 import type { NodeInEffect } from "../../cluster/facts/node_in_effect.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
 import { type EtcdSettings, etcdSettings, formatSize } from "../../definition/keys/etcd_keys.ts";
-import { etcdEnvironment, etcdUnit, parseEtcdEnvironment } from "../../plan/etcd_environment.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
+import { etcdEnvironment, etcdUnit, parseEtcdEnvironment } from "../../spec/etcd_environment.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
 
 /** How the key `etcd` changes one member. */
 export interface EtcdTuning {

@@ -6,8 +6,8 @@ import { installedNodes } from "../../cluster/select_nodes.ts";
 import type { KubernetesNode } from "../../cluster/facts/cluster_state.ts";
 import type { NodeDefinition, Versions } from "../../definition/cluster_definition.ts";
 import { compareVersions } from "../../definition/version.ts";
-import { peerUrl } from "../../plan/etcd_environment.ts";
-import { type ClusterPlan, getNodePlan } from "../../plan/plan.ts";
+import { peerUrl } from "../../spec/etcd_environment.ts";
+import { type ClusterSpec, getNodeSpec } from "../../spec/spec.ts";
 import { type EtcdTuning, etcdTuning } from "./etcd_tuning.ts";
 
 /** What the plan of an upgrade is made from. */
@@ -57,7 +57,7 @@ export function installedVersions(
   cluster: LiveCluster,
   observed: ComparedCluster["observed"],
 ): InstalledVersions {
-  const { plan, runs } = cluster;
+  const { spec, runs } = cluster;
   const listed = new Map(unlessDown(observed.kubernetesNodes)?.map((node) => [node.name, node]));
   return {
     unfinishedApply: unlessDown(observed.unfinishedUpgrade) ?? "",
@@ -77,8 +77,8 @@ export function installedVersions(
         etcd: node.role === "worker" ? undefined : {
           installed: greeting?.etcdVersion ?? "",
           running: member?.status?.version ?? "",
-          hasSettings: hasEtcdSettings(plan, nodeName, (path) => found?.files.get(path)?.sha256),
-          tuning: found && etcdTuning(plan.definition, node, found, member?.status?.dbSize ?? 0),
+          hasSettings: hasEtcdSettings(spec, nodeName, (path) => found?.files.get(path)?.sha256),
+          tuning: found && etcdTuning(spec.definition, node, found, member?.status?.dbSize ?? 0),
         },
         inCluster: listed.get(nodeName),
       };
@@ -88,11 +88,11 @@ export function installedVersions(
 
 /** Whether the files of a master's etcd are the planned ones. */
 export function hasEtcdSettings(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   nodeName: string,
   sha256Of: (path: string) => string | undefined,
 ): boolean {
-  return getNodePlan(plan, nodeName).files.filter(({ step }) => step === "etcd")
+  return getNodeSpec(spec, nodeName).files.filter(({ step }) => step === "etcd")
     .every(({ path, content }) => sha256Of(path) === sha256(content));
 }
 

@@ -23,14 +23,14 @@ type UpgradeSnapshot = NonNullable<LastUpgrade["snapshot"]>;
 
 /** Says which masters and CAs the cluster has. A replaced master is another member of etcd. */
 export async function identityOf(
-  { plan, assets }: LiveCluster,
+  { spec, assets }: LiveCluster,
   members: readonly EtcdMember[],
 ): Promise<Pick<UpgradeSnapshot, "masters" | "etcdClusterId" | "members" | "cas">> {
   const cas = await Promise.all(
-    plan.cas.map(async ({ certificatePath }) => sha256(await assets.read(certificatePath))),
+    spec.cas.map(async ({ certificatePath }) => sha256(await assets.read(certificatePath))),
   );
   return {
-    masters: plan.definition.masters.map(({ nodeName, privateIP }) => `${nodeName} (${privateIP})`)
+    masters: spec.definition.masters.map(({ nodeName, privateIP }) => `${nodeName} (${privateIP})`)
       .sort(),
     etcdClusterId: assets.clusterRecord?.etcdClusterId ?? "",
     members: members.map(({ id }) => `${id}`).sort(),
@@ -54,7 +54,7 @@ export class UpgradeRecord {
 
   /** Takes the snapshot, if there is a path for it. */
   async prepare(observed: ComparedCluster["observed"], path: string | undefined): Promise<void> {
-    const { cluster, cluster: { plan, assets } } = this;
+    const { cluster, cluster: { spec, assets } } = this;
     const snapshot = path === undefined ? undefined : {
       name: basename(path),
       sha256: (await saveSnapshot(cluster, path)).sha256,
@@ -62,7 +62,7 @@ export class UpgradeRecord {
     };
     const installed = installedVersions(cluster, observed);
     this.#earlier = assets.clusterRecord?.lastUpgrade;
-    const next = nextRecord(this.#earlier, installed, versionsOf(plan.definition), snapshot);
+    const next = nextRecord(this.#earlier, installed, versionsOf(spec.definition), snapshot);
     this.#next = next && { ...next, unchecked: upgradedNodes(this.plan).at(-1) };
     this.#packagesBefore = this.#packages();
   }

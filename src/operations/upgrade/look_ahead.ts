@@ -18,7 +18,7 @@ export async function lookAhead(
   { nodes }: InstalledVersions,
   { masters }: UpgradePlan,
 ): Promise<{ readonly fields: { readonly outlook?: Outlook }; readonly notes: readonly string[] }> {
-  const { kubernetesVersion: version } = cluster.plan.definition;
+  const { kubernetesVersion: version } = cluster.spec.definition;
   const changesApi = nodes.some(({ node, apiServer }) =>
     apiServer !== version && masters.some((one) => one.node === node.nodeName)
   );

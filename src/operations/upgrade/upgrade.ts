@@ -15,13 +15,13 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { withoutGone } from "../../cluster/lost_workers.ts";
 import { blameUnreachable } from "../../cluster/preconditions.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
+import { clusterRenewalDays } from "../../spec/certificate_specs.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
 import { linesIf } from "../../text.ts";
-import { clusterRenewalDays } from "../../plan/plan_certificates.ts";
-import { ask, type Change, type Operation } from "../change.ts";
 import { withDrainForecast } from "../drain_forecast.ts";
 import type { PreflightChoices } from "../install/check_machines.ts";
 import { leftOutHint } from "../install/install_plan.ts";
+import { ask, type Operation, type Plan } from "../plan.ts";
 import type { Differences } from "../planner/differences.ts";
 import { changesVersions, hasTask, type Task } from "../planner/order_tasks.ts";
 import { correctSettings, findTasks, planTasks } from "../planner/plan_tasks.ts";
@@ -46,42 +46,42 @@ export type UpgradeRequest = Pace & NodeChoice & PreflightChoices;
 export function upgrade(request: UpgradeRequest): Operation {
   return {
     installsKeys: true,
-    prepare({ plan }) {
-      candidates(plan, request);
+    prepare({ spec }) {
+      candidates(spec, request);
       // The versions of the other nodes decide what is allowed, and what remains.
-      return allNodes(plan.definition);
+      return allNodes(spec.definition);
     },
     plan(cluster) {
       const needed = new Set([
-        ...cluster.plan.definition.masters,
-        ...candidates(cluster.plan, request),
+        ...cluster.spec.definition.masters,
+        ...candidates(cluster.spec, request),
       ]);
-      return blameUnreachable(cluster, [...needed], () => planChange(cluster, request));
+      return blameUnreachable(cluster, [...needed], () => makePlan(cluster, request));
     },
   };
 }
 
-async function planChange(cluster: LiveCluster, request: UpgradeRequest): Promise<Change> {
-  const { plan, plan: { definition } } = cluster;
+async function makePlan(cluster: LiveCluster, request: UpgradeRequest): Promise<Plan> {
+  const { spec, spec: { definition } } = cluster;
   const situation = await findTasks(cluster, request, {
     installsNodes: false,
-    nodes: ({ kubernetesNodes }) => chosenNodes(plan, request, kubernetesNodes),
+    nodes: ({ kubernetesNodes }) => chosenNodes(spec, request, kubernetesNodes),
     keeps: (task, found, settings) =>
-      !isEmpty(found.upgrade) && isNeeded(task, found, settings, plan),
+      !isEmpty(found.upgrade) && isNeeded(task, found, settings, spec),
   });
   const { chosen, tasks, differences, compared: { observed, settings, snapshot } } = situation;
   const others = allNodes(definition).filter((node) => !chosen.includes(node));
   const remaining = changedNodes(
     planUpgrade(installedVersions(cluster, observed), targetVersions(definition), 1, others),
   );
-  if (tasks.length === 0) return await idleChange(situation, remaining);
+  if (tasks.length === 0) return await idlePlan(situation, remaining);
   const changesSettings = hasTask(tasks, "settings");
   // A new address of the API needs all nodes, and their boot scripts.
-  if (changesSettings || changesVersions(differences)) assertSameAddress(settings, plan);
+  if (changesSettings || changesVersions(differences)) assertSameAddress(settings, spec);
   const { fields, ...planned } = await planTasks(situation);
   const hints = [
     ...remainingHint(remaining),
-    ...leftOutHint(changesSettings ? [] : describeChanges(settings, plan), "upgrade"),
+    ...leftOutHint(changesSettings ? [] : describeChanges(settings, spec), "upgrade"),
   ];
   return await withDrainForecast(cluster, {
     ...planned,
@@ -108,9 +108,9 @@ function isNeeded(
   { kind }: Task,
   found: Differences,
   settings: RecordedSettings,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
 ): boolean {
-  if (kind === "settings") return needsSettings(found.upgrade, settings, plan);
+  if (kind === "settings") return needsSettings(found.upgrade, settings, spec);
   if (kind === "renew" || kind === "update" || kind === "dns") return changesVersions(found);
   return kind === "pack" || kind === "start" || kind === "etcd-settings" || kind === "upgrade";
 }
@@ -122,21 +122,21 @@ function isNeeded(
 function needsSettings(
   upgrade: UpgradePlan,
   settings: RecordedSettings,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
 ): boolean {
   return upgradedNodes(upgrade).length > 0 &&
     (!isComplete(settings) || settings.unfinished !== undefined ||
-      settingChanges(settings, plan).some(({ from }) => from !== undefined));
+      settingChanges(settings, spec).some(({ from }) => from !== undefined));
 }
 
 const confirmation = ask("Upgrade the cluster?");
 
 /** @param remaining names of the nodes that are not chosen, and need the upgrade */
-async function idleChange(
+async function idlePlan(
   { cluster, chosen, differences, compared: { observed, request } }: ComparedSituation,
   remaining: readonly string[],
-): Promise<Change> {
-  const { plan: { definition }, assets, ports, runs } = cluster;
+): Promise<Plan> {
+  const { spec: { definition }, assets, ports, runs } = cluster;
   const expire = await hasExpiringCertificates(cluster);
   const concerns = namesOf(withoutGone(cluster, chosen));
   const isAll = remaining.length === 0;
@@ -172,5 +172,5 @@ async function idleChange(
 async function hasExpiringCertificates(cluster: LiveCluster): Promise<boolean> {
   const renewable = (await observeCertificates(cluster))
     .filter(({ renewal }) => renewal === "render" || renewal === "renew");
-  return expiringSoon(renewable, clusterRenewalDays(cluster.plan.definition)).length > 0;
+  return expiringSoon(renewable, clusterRenewalDays(cluster.spec.definition)).length > 0;
 }

@@ -7,9 +7,9 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import type { Work } from "../../cluster/rules/rule.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { saveSnapshot } from "../../snapshots/take_snapshot.ts";
+import type { OperationName } from "../../spec/scripts.ts";
 import { linesIf } from "../../text.ts";
-import type { OperationName } from "../../plan/operations.ts";
-import type { Stage } from "../change.ts";
+import type { Stage } from "../plan.ts";
 import { renewAssets } from "../renew/renew.ts";
 import { controlsOf } from "../rollout/controls.ts";
 import type { Pace } from "../rollout/pace.ts";
@@ -47,7 +47,7 @@ export interface UpgradeScope extends Pick<ComparedCluster, "observed"> {
 
 /** Takes a snapshot, and upgrades the nodes. */
 export function upgradeStage(cluster: LiveCluster, plan: UpgradePlan, scope: UpgradeScope): Stage {
-  const { definition } = cluster.plan;
+  const { definition } = cluster.spec;
   const { pace, nodes, chosen, snapshot } = scope;
   let { observed } = scope;
   const versions = installedVersions(cluster, observed);
@@ -102,7 +102,7 @@ export function etcdSettingsStage(
       { groups: upgradeGroups(plan, pace.drainSeconds), interrupted },
       controlsOf(cluster, pace),
     ),
-    document: () => upgradeFields(cluster.plan.definition.clusterName, plan, snapshot, true),
+    document: () => upgradeFields(cluster.spec.definition.clusterName, plan, snapshot, true),
     before: async () => snapshot && await saveSnapshot(cluster, snapshot),
   };
 }
@@ -113,10 +113,10 @@ function snapshotLine(path: string | undefined): string[] {
 
 /** @param rest what the nodes need that are not chosen */
 async function finishUpgrade(cluster: LiveCluster, rest: UpgradePlan): Promise<void> {
-  const { plan, assets, ports } = cluster;
+  const { spec, assets, ports } = cluster;
   await recordProgress(cluster, { unchecked: undefined });
   if (isEmpty({ ...rest, workers: [] })) {
-    await recordVersions(ports, assets.directory, plan.definition);
+    await recordVersions(ports, assets.directory, spec.definition);
   }
 }
 
@@ -144,7 +144,7 @@ function upgradeWork(cluster: LiveCluster, { observed, nodes, chosen }: UpgradeS
     ...all,
     nodes: all.nodes.filter(({ node }) => nodes.includes(node) || !chosen.includes(node)),
   };
-  const target = targetVersions(cluster.plan.definition);
+  const target = targetVersions(cluster.spec.definition);
   const objections = [
     ...versionViolations(versions, target),
     ...skewViolations(versions, target, nodes),

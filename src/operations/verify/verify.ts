@@ -4,7 +4,7 @@ import { z } from "zod";
 import { findCoordinator } from "../../cluster/coordinator.ts";
 import { blameUnreachable } from "../../cluster/preconditions.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
-import type { Operation } from "../change.ts";
+import type { Operation } from "../plan.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import {
   type VerifyCheckName,
@@ -38,7 +38,7 @@ export function verify(onReport: (report: VerifyReport) => void): Operation {
   return {
     prepare: () => [],
     async plan(cluster) {
-      const { clusterName, masters } = cluster.plan.definition;
+      const { clusterName, masters } = cluster.spec.definition;
       const node = await blameUnreachable(cluster, masters, () => findCoordinator(cluster));
       const findings = new VerifyFindings();
       const onMessage = (name: string, value: string): void => {

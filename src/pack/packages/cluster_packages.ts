@@ -2,7 +2,7 @@
 
 import type { PackageManager } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
-import type { SystemRepository } from "../../plan/sources/system_repositories.ts";
+import type { SystemRepository } from "../../spec/sources/system_repositories.ts";
 import type { PackContext } from "../pack_context.ts";
 import { type Directory, type PackEntry, pathOf, type RemoteEntry } from "../entries.ts";
 import { downloadListed, field, packageEntry, readPackages, readSuite } from "./apt_suite.ts";

@@ -1,10 +1,10 @@
 import type { Architecture } from "../../catalog/etcd.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
-import { neededDistributionPackages } from "../../plan/steps/node_steps.ts";
-import { webServerPackages } from "../../plan/sources/packages.ts";
-import type { System } from "../../plan/sources/systems.ts";
 import { ifPresent } from "../../download/download_error.ts";
+import { webServerPackages } from "../../spec/sources/packages.ts";
+import type { System } from "../../spec/sources/systems.ts";
+import { neededDistributionPackages } from "../../spec/steps/node_steps.ts";
 import type { PackContext } from "../pack_context.ts";
 import { type Directory, type PackEntry, pathOf } from "../entries.ts";
 import { type AptSuite, packageEntry, readPackages, readSuite } from "./apt_suite.ts";

@@ -1,7 +1,5 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
-import { newerKeyUrls } from "../../plan/package_sources.ts";
-import type { SystemRepository } from "../../plan/sources/system_repositories.ts";
 import {
   acceptHint,
   decisiveCopy,
@@ -10,6 +8,8 @@ import {
   warningTime,
 } from "../../preflight/key_end.ts";
 import { ifPresent } from "../../download/download_error.ts";
+import { newerKeyUrls } from "../../spec/package_sources.ts";
+import type { SystemRepository } from "../../spec/sources/system_repositories.ts";
 import type { PackContext } from "../pack_context.ts";
 import { type LoadedEntry, pathOf } from "../entries.ts";
 

@@ -1,22 +1,22 @@
 import type { Architecture } from "../../catalog/etcd.ts";
 import { fullImageName } from "../../definition/image_name.ts";
-import { listNames } from "../../text.ts";
-import { PreconditionError } from "../../errors.ts";
-import { newerKeyUrls } from "../../plan/package_sources.ts";
-import type { ClusterPlan } from "../../plan/plan.ts";
-import { plannedSources } from "../../plan/sources/planned_sources.ts";
+import { helmSource } from "../../spec/helm.ts";
+import { newerKeyUrls } from "../../spec/package_sources.ts";
+import { neededSources } from "../../spec/sources/needed_sources.ts";
 import {
   systemRepositories,
   type SystemRepository,
-} from "../../plan/sources/system_repositories.ts";
-import { systems } from "../../plan/sources/systems.ts";
+} from "../../spec/sources/system_repositories.ts";
+import { systems } from "../../spec/sources/systems.ts";
+import type { ClusterSpec } from "../../spec/spec.ts";
+import { listNames } from "../../text.ts";
+import { PreconditionError } from "../../errors.ts";
 import type { KeyFinding, PackedSystem, PackSupport } from "../../preflight/check_pack.ts";
 import { decisiveCopy, describeEnd, keyCopy } from "../../preflight/key_end.ts";
 import { hakubeVersion } from "../../version.ts";
 import type { PackIndex } from "../pack_index.ts";
 import { pathOf } from "../entries.ts";
 import type { ReadablePack } from "./readable_pack.ts";
-import { helmSource } from "../../plan/helm.ts";
 
 /**
  * Checks that a pack has everything that the definition makes nodes download.
@@ -24,12 +24,12 @@ import { helmSource } from "../../plan/helm.ts";
  * @throws PreconditionError
  */
 export async function checkContents(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   pack: ReadablePack,
   now: Date,
 ): Promise<PackSupport> {
   const { architectures, systems: names, hakubeVersion: writer } = pack.index;
-  const missing = findMissing(plan, pack.index);
+  const missing = findMissing(spec, pack.index);
   if (missing.length > 0) {
     throw new PreconditionError(`the pack lacks ${listNames(missing, 5)}`, [
       "it was written for another definition; write a new one: hakube pack DEFINITION",
@@ -41,7 +41,7 @@ export async function checkContents(
   for (const system of systems.filter(({ name }) => names.includes(name))) {
     const keyFindings: KeyFinding[] = [];
     // Both architectures have the same keys.
-    for (const repository of systemRepositories(plan.definition, system, "amd64")) {
+    for (const repository of systemRepositories(spec.definition, system, "amd64")) {
       keyFindings.push(...await checkKey(repository, pack, now));
     }
     const packages = distributionPackages(system.name, pack.index);
@@ -50,13 +50,13 @@ export async function checkContents(
   return { architectures, systems: packed };
 }
 
-function findMissing(plan: ClusterPlan, index: PackIndex): string[] {
-  const { kubernetesVersion, containerdVersion } = plan.definition;
-  const { files, images } = plannedSources(plan);
+function findMissing(spec: ClusterSpec, index: PackIndex): string[] {
+  const { kubernetesVersion, containerdVersion } = spec.definition;
+  const { files, images } = neededSources(spec);
   const checksums = new Map(index.parts.map(({ path, sha256 }) => [path, sha256]));
   const isPacked = (architecture: Architecture | undefined): boolean =>
     architecture === undefined || index.architectures.includes(architecture);
-  const { version, packed } = helmSource(plan.definition);
+  const { version, packed } = helmSource(spec.definition);
   const hasOlderHelm = (origin: string, architecture: Architecture | undefined): boolean =>
     packed !== undefined && architecture !== undefined && origin.includes(`/helm-v${version}-`) &&
     checksums.get(pathOf(origin.replace(version, packed.version))) === packed.sha256[architecture];

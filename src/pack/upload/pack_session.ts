@@ -2,9 +2,9 @@ import { Buffer } from "node:buffer";
 import { z } from "zod";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { urlHost } from "../../definition/endpoint.ts";
-import { mirrorPort } from "../../plan/site/pack_server.ts";
 import type { SshConnection } from "../../ports.ts";
 import { RequestSession } from "../../runs/request_session.ts";
+import { mirrorPort } from "../../spec/site/pack_server.ts";
 
 /** The protocol between hakube and `lib/sessions/pack.sh`. */
 

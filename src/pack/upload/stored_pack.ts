@@ -1,6 +1,6 @@
 import { sha256 } from "../../assets/digest.ts";
-import { manifestSuffixes } from "../../plan/site/pack_server.ts";
 import type { Files } from "../../ports.ts";
+import { manifestSuffixes } from "../../spec/site/pack_server.ts";
 import { indexFiles, indexPath } from "../pack_index.ts";
 import type { PackFile } from "./pack_file.ts";
 import type { StoredEntries } from "./pack_session.ts";

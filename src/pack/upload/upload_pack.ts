@@ -3,7 +3,7 @@
 import type { WorkContext } from "../../cluster/live_cluster.ts";
 import { transferProgress } from "../../snapshots/transfer_progress.ts";
 import { InterruptedError, PreconditionError } from "../../errors.ts";
-import { nodePaths } from "../../plan/node_paths.ts";
+import { nodePaths } from "../../spec/node_paths.ts";
 import type { PackSession, StoredEntries } from "./pack_session.ts";
 import { planTransfers, sizeOf, type StoredPack, type Transfer } from "./stored_pack.ts";
 import { mapLimit } from "../../concurrency.ts";

@@ -5,12 +5,12 @@ import { isPrivateAsset } from "../../assets/sealed/sealed_paths.ts";
 import { HakubeError, UsageError } from "../../errors.ts";
 import { ifReadable } from "../../git/repository.ts";
 import type { Files } from "../../ports.ts";
+import { toYaml } from "../../spec/yaml_documents.ts";
 import type { WorkspaceContext } from "../context.ts";
 import { relativeToDefinition } from "../secrets/secret_file.ts";
 import { maxConfigSize } from "../secrets/user_secrets.ts";
 import { hasOnlyPublicKeys } from "../../formats/public_keys.ts";
 import { unpackTgz } from "../../formats/read_archive.ts";
-import { toYaml } from "../../plan/yaml_documents.ts";
 import { isAgeFile, readOrDecrypt } from "../secrets/encrypted_file.ts";
 import type { RenderTarget } from "./input_files.ts";
 

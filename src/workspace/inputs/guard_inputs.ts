@@ -5,7 +5,7 @@ import type { Finding } from "../../finding.ts";
 import { hasOnlyPublicKeys } from "../../formats/public_keys.ts";
 import { ifReadable } from "../../git/repository.ts";
 import { WorkTrees } from "../../git/work_trees.ts";
-import { assetPaths } from "../../plan/plan.ts";
+import { assetPaths } from "../../spec/spec.ts";
 import { listNames } from "../../text.ts";
 import type { WorkspaceContext } from "../context.ts";
 import { assertNoSecretIsCopied } from "./copied_secrets.ts";

@@ -4,8 +4,8 @@ import { OverlayFiles } from "../../assets/overlay_files.ts";
 import { isSealed, sealedPaths } from "../../assets/sealed/sealed_paths.ts";
 import { AssetsError } from "../../errors.ts";
 import type { Finding } from "../../finding.ts";
-import { assetPaths } from "../../plan/plan.ts";
 import type { Files } from "../../ports.ts";
+import { assetPaths } from "../../spec/spec.ts";
 
 /**
  * Holds files of the assets in memory, where one command reads them in the place of those on the disk. This is how a

@@ -1,9 +1,9 @@
 import { join, relative } from "node:path";
 import type { Finding } from "../../finding.ts";
 import { findRepository, ifReadable } from "../../git/repository.ts";
-import { assetPaths } from "../../plan/plan.ts";
 import type { Files } from "../../ports.ts";
 import { quoteForShell } from "../../quote_for_shell.ts";
+import { assetPaths } from "../../spec/spec.ts";
 
 /** The search must stay quick in a large repository. */
 const maxDirectories = 2000;

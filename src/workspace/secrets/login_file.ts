@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { UsageError } from "../../errors.ts";
 import { parseJson } from "../../formats/read_json.ts";
 import { isObject } from "../../json.ts";
-import { type Credentials, type LoginFile, loginHost } from "../../plan/site/mirror_access.ts";
+import { type Credentials, type LoginFile, loginHost } from "../../spec/site/mirror_access.ts";
 
 /** In bytes. The tokens of Google and Amazon have a few thousand, and Docker's file can have many of them. */
 export const maxLoginSize: number = 256 * 1024;

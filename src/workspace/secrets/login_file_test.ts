@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { loginOf } from "../../plan/site/mirror_access.ts";
+import { loginOf } from "../../spec/site/mirror_access.ts";
 import { parseLoginFile } from "./login_file.ts";
 
 const urls = ["https://registry-1.docker.io", "https://a.example:5000/v2/team"];

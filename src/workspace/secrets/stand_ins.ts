@@ -5,8 +5,8 @@ import { parseJson } from "../../formats/read_json.ts";
 import { conflictSides } from "../../git/conflicts.ts";
 import { readGitText } from "../../git/repository.ts";
 import { isObject } from "../../json.ts";
-import { assetPaths } from "../../plan/plan.ts";
 import type { Files } from "../../ports.ts";
+import { assetPaths } from "../../spec/spec.ts";
 import { hakubeVersion } from "../../version.ts";
 
 /**

@@ -1,6 +1,7 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import { addonAccess } from "../../plan/addons/addon_downloads.ts";
-import { downloadMirrors, type LoginFile } from "../../plan/site/mirror_access.ts";
+import { addonAccess } from "../../spec/addons/addon_downloads.ts";
+import { type SecretFile, secretFiles } from "../../spec/secret_files.ts";
+import { downloadMirrors, type LoginFile } from "../../spec/site/mirror_access.ts";
 import { quote } from "../../text.ts";
 import { HakubeError, UsageError } from "../../errors.ts";
 import { findSecretProblem } from "../../definition/addons/secret_problem.ts";
@@ -9,7 +10,6 @@ import type { UnusableSecret, UserSecrets } from "../../runs/bundle.ts";
 import { homeDirectory, type WorkspaceContext } from "../context.ts";
 import { type LoginUse, maxLoginSize, parseLoginFile } from "./login_file.ts";
 import { relativeToDefinition } from "./secret_file.ts";
-import { type SecretFile, secretFiles } from "../../plan/secret_files.ts";
 import { decodeText } from "../../formats/decode_text.ts";
 import { type DecryptionContext, readOrDecrypt } from "./encrypted_file.ts";
 

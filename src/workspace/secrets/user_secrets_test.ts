@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { MemoryFiles } from "../../../tests/support/fakes/memory_files.ts";
 import { resolvedDefinition } from "../../../tests/support/samples/resolved_definition.ts";
 import { UsageError } from "../../errors.ts";
-import type { Credentials } from "../../plan/site/mirror_access.ts";
+import type { Credentials } from "../../spec/site/mirror_access.ts";
 import { parseLoginFile } from "./login_file.ts";
 import { readUserSecrets } from "./user_secrets.ts";
 import type { CliContext } from "../../cli/cli_context.ts";

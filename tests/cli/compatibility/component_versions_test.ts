@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { earlierCalico, earlierComponents, firstFlannel } from "../../../src/earlier/components.ts";
 import { earlierHelms, helm } from "../../../src/catalog/helm.ts";
-import { allReleases, networkProviders } from "../../../src/plan/network/network_providers.ts";
+import { allReleases, networkProviders } from "../../../src/spec/network/network_providers.ts";
 import { ProgramFiles } from "../../support/fakes/cli_context.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
 import { markInstalled } from "../../support/in_process/installed_assets.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { versionsOf } from "../../../src/assets/versions.ts";
-import { componentVersions } from "../../../src/plan/component_versions.ts";
+import { componentVersions } from "../../../src/spec/component_versions.ts";
 import { KeysOnNodes } from "../../support/fakes/keys_on_nodes.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
 import { releases, Site } from "./stored_site.ts";
@@ -10,8 +10,8 @@ import { releases, Site } from "./stored_site.ts";
 for (const release of releases) {
   Deno.test(`assets recover keeps the versions of a cluster of ${release}`, async () => {
     await using site = await Site.of(release);
-    const { plan: { definition, nodes: planned }, assets } = await site.load();
-    const reports = Object.fromEntries(planned.map(({ node }) => [node.nodeName, {}]));
+    const { spec: { definition, nodes: wanted }, assets } = await site.load();
+    const reports = Object.fromEntries(wanted.map(({ node }) => [node.nodeName, {}]));
     const cluster = await SimulatedCluster.resume(await site.inMemory(), reports);
     const nodes = await KeysOnNodes.of(cluster);
     nodes.hakubeVersion = assets.clusterRecord?.createdWith ?? "";

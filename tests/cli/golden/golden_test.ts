@@ -3,9 +3,9 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import {
   goldenDirectory,
   goldenFiles,
-  planSample,
   sampleNames,
   sampleScripts,
+  sampleSpec,
 } from "../../support/rendered_samples.ts";
 
 const remedy = "If this change is intended, run `deno task generate golden` and review the diff.";
@@ -36,7 +36,7 @@ Deno.test("every folder of golden files belongs to a sample", async () => {
 });
 
 Deno.test("with the defaults, a master's script has at most 700 lines, and a worker's 400", async () => {
-  for (const [name, script] of await sampleScripts(await planSample("minimal"))) {
+  for (const [name, script] of await sampleScripts(await sampleSpec("minimal"))) {
     assert.ok(script.split("\n").length - 1 <= (name.startsWith("master") ? 700 : 400), name);
   }
 });

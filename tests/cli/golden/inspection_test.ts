@@ -1,24 +1,24 @@
 import assert from "node:assert/strict";
 import { type ScriptPhase, scriptSteps } from "../../../src/features/inspect/script_code.ts";
-import { clusterSteps } from "../../../src/plan/steps/cluster_steps.ts";
-import { stepsByRole } from "../../../src/plan/steps/node_steps.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import { clusterSteps } from "../../../src/spec/steps/cluster_steps.ts";
+import { stepsByRole } from "../../../src/spec/steps/node_steps.ts";
 import { otherDefinitions } from "../../support/samples/other_definitions.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
-import { planSample, sampleNames, sampleScripts } from "../../support/rendered_samples.ts";
+import { sampleNames, sampleScripts, sampleSpec } from "../../support/rendered_samples.ts";
 
 Deno.test("inspect: every step of every sample has a description and functions", async () => {
   const seen: Record<ScriptPhase, Set<string>> = {
     node: new Set(),
     cluster: new Set(),
   };
-  const plans = [
-    ...await Promise.all((await sampleNames()).map(planSample)),
+  const specs = [
+    ...await Promise.all((await sampleNames()).map(sampleSpec)),
     // No sample has snapshots or autoscaling.
-    ...Object.values(otherDefinitions).map((keys) => planCluster(resolvedDefinition(keys))),
+    ...Object.values(otherDefinitions).map((keys) => clusterSpec(resolvedDefinition(keys))),
   ];
-  for (const plan of plans) {
-    for (const script of (await sampleScripts(plan)).values()) {
+  for (const spec of specs) {
+    for (const script of (await sampleScripts(spec)).values()) {
       for (const phase of ["node", "cluster"] as const) {
         for (const { name, kind, functions } of scriptSteps(script, phase)) {
           seen[phase].add(name);
@@ -36,9 +36,9 @@ Deno.test("inspect: every step of every sample has a description and functions",
 
 Deno.test("inspect: every file and secret of a plan belongs to a step of its script", async () => {
   for (const sample of await sampleNames()) {
-    const plan = await planSample(sample);
-    const scripts = await sampleScripts(plan);
-    for (const { node: { nodeName }, files, secrets } of plan.nodes) {
+    const spec = await sampleSpec(sample);
+    const scripts = await sampleScripts(spec);
+    for (const { node: { nodeName }, files, secrets } of spec.nodes) {
       const steps = scriptSteps(scripts.get(nodeName) ?? "", "node").map(({ name }) => name);
       for (const { step, path } of files) {
         // Only the upgrade of a running cluster writes these files.

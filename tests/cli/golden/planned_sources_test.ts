@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { earlierNetworkFiles } from "../../../src/plan/network/network_downloads.ts";
-import { plannedSources } from "../../../src/plan/sources/planned_sources.ts";
-import { completeScripts, planSample, sampleNames } from "../../support/rendered_samples.ts";
+import { earlierNetworkFiles } from "../../../src/spec/network/network_downloads.ts";
+import { neededSources } from "../../../src/spec/sources/needed_sources.ts";
+import { completeScripts, sampleNames, sampleSpec } from "../../support/rendered_samples.ts";
 import { addonFiles } from "../../../src/assets/scripts/addon_files.ts";
 
 const imageName = /\b(?:registry\.k8s\.io|ghcr\.io|quay\.io|docker\.io)\/[a-z0-9./-]+:[\w.-]+/g;
@@ -9,9 +9,9 @@ const imageName = /\b(?:registry\.k8s\.io|ghcr\.io|quay\.io|docker\.io)\/[a-z0-9
 Deno.test("images: the list contains all images and downloads of a script", async (t) => {
   for (const sample of await sampleNames()) {
     await t.step(sample, async () => {
-      const plan = await planSample(sample);
-      const sources = plannedSources(plan);
-      const scripts = [...(await completeScripts(plan)).values()].join("\n");
+      const spec = await sampleSpec(sample);
+      const sources = neededSources(spec);
+      const scripts = [...(await completeScripts(spec)).values()].join("\n");
       const listed = new Set(sources.images.map(({ tagged }) => tagged));
       const named = new Set(scripts.match(imageName));
       assert.ok(named.size >= 5);
@@ -20,12 +20,12 @@ Deno.test("images: the list contains all images and downloads of a script", asyn
       const others = [...listed].filter((image) => !named.has(image));
       assert.ok(others.every((image) => !image.startsWith("registry.k8s.io/")), others.join());
 
-      const all = [scripts, ...addonFiles(plan.definition).values()].join("\n");
+      const all = [scripts, ...addonFiles(spec.definition).values()].join("\n");
       const sums = new Set(all.match(/(?<!^(?:library_sha256|addon_digest)=)\b[0-9a-f]{64}\b/gm));
       assert.deepEqual(
         sums,
         new Set(
-          [...sources.files, ...earlierNetworkFiles(plan.definition)].map(({ sha256 }) => sha256),
+          [...sources.files, ...earlierNetworkFiles(spec.definition)].map(({ sha256 }) => sha256),
         ),
       );
       const fingerprints = new Set(scripts.match(/\b[0-9A-F]{40}\b/g));
@@ -40,9 +40,9 @@ Deno.test("images: the list contains all images and downloads of a script", asyn
 Deno.test("images: the list contains all packages that a script installs", async (t) => {
   for (const sample of await sampleNames()) {
     await t.step(sample, async () => {
-      const plan = await planSample(sample);
-      const { repositories, distributionPackages } = plannedSources(plan);
-      const scripts = [...(await completeScripts(plan)).values()].join("\n");
+      const spec = await sampleSpec(sample);
+      const { repositories, distributionPackages } = neededSources(spec);
+      const scripts = [...(await completeScripts(spec)).values()].join("\n");
       const listed = new Set([
         ...distributionPackages,
         ...repositories.flatMap(({ packages }) => packages.map(({ name }) => name)),

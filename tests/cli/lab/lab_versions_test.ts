@@ -5,7 +5,7 @@ import {
   longTermContainerd,
   releases,
 } from "../../../src/catalog/kubernetes.ts";
-import { findRelease } from "../../../src/plan/release_catalog.ts";
+import { findRelease } from "../../../src/spec/release_catalog.ts";
 import { labVersion, newerEtcd, olderEtcd, otherImages } from "../../support/lab_versions.ts";
 
 Deno.test("the lab builds the versions that users get by default", () => {

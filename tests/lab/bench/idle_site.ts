@@ -12,9 +12,9 @@ import {
   programNames,
 } from "../../../src/cluster/facts/control_plane_flags.ts";
 import { mapLimit } from "../../../src/concurrency.ts";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
-import type { ClusterPlan, NodePlan } from "../../../src/plan/plan.ts";
 import { bundleSecrets } from "../../../src/runs/bundle.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
+import type { ClusterSpec, NodeSpec } from "../../../src/spec/spec.ts";
 import { expectSuccess } from "../cluster/administrator.ts";
 import { inEffectAnswer } from "../../support/fakes/nodes_in_effect.ts";
 import type { InstallSite } from "../../support/ssh/install_site.ts";
@@ -38,27 +38,27 @@ interface NodeFile {
  * files and keys, and stand-ins for the programs that would know more.
  */
 export async function pretendInstalled(site: InstallSite): Promise<void> {
-  const { plan } = site;
+  const { spec } = site;
   const directory = `${site.directory}/assets`;
   // The nodes share the processors of this machine, so a login can take longer than `status` waits.
   await Deno.mkdir(`${site.directory}/.ssh`);
   await Deno.writeTextFile(`${site.directory}/.ssh/config`, "ConnectTimeout 120\n");
   await site.succeed("render", "cluster.json");
   await writeClusterRecord(ports, directory, {
-    clusterName: plan.definition.clusterName,
+    clusterName: spec.definition.clusterName,
     clusterId: "bench",
     etcdClusterId: "1234",
     initialisedAt: ports.clock.now().toISOString(),
     initialisedBy: "bench",
-    settings: clusterSettings(plan),
+    settings: clusterSettings(spec),
   });
-  const assets = await checkAssets(plan, directory, ports, { allowEdited: false });
-  await mapLimit(plan.nodes, 8, async (nodePlan) => {
-    const namespace = site.node(nodePlan.node.nodeName);
+  const assets = await checkAssets(spec, directory, ports, { allowEdited: false });
+  await mapLimit(spec.nodes, 8, async (nodeSpec) => {
+    const namespace = site.node(nodeSpec.node.nodeName);
     const files = [
-      ...nodePlan.files,
-      ...await secretFiles(plan, nodePlan, assets),
-      ...await otherFiles(plan, nodePlan, assets),
+      ...nodeSpec.files,
+      ...await secretFiles(spec, nodeSpec, assets),
+      ...await otherFiles(spec, nodeSpec, assets),
     ];
     for (const file of files) await writeFile(namespace, file);
     await expectSuccess(namespace.shell(`
@@ -69,12 +69,12 @@ export async function pretendInstalled(site: InstallSite): Promise<void> {
 }
 
 async function secretFiles(
-  plan: ClusterPlan,
-  { secrets }: NodePlan,
+  spec: ClusterSpec,
+  { secrets }: NodeSpec,
   assets: CheckedAssets,
 ): Promise<NodeFile[]> {
   const installed = secrets.filter(({ installAs }) => installAs !== undefined);
-  const bytes = await bundleSecrets(plan, installed, { assets, ports, credentials: new Map() });
+  const bytes = await bundleSecrets(spec, installed, { assets, ports, credentials: new Map() });
   return installed.flatMap(({ installAs, bundlePath }) =>
     installAs ? { ...installAs, content: new TextDecoder().decode(bytes.get(bundlePath)) } : []
   );
@@ -82,15 +82,15 @@ async function secretFiles(
 
 /** What the launcher, kubeadm, the kernel and the packages would provide. */
 async function otherFiles(
-  plan: ClusterPlan,
-  nodePlan: NodePlan,
+  spec: ClusterSpec,
+  nodeSpec: NodeSpec,
   assets: CheckedAssets,
 ): Promise<NodeFile[]> {
-  const { definition } = plan;
-  const { node } = nodePlan;
+  const { definition } = spec;
+  const { node } = nodeSpec;
   const script = await assets.script(node.nodeName);
   const { kubernetesVersion } = definition;
-  const answer = inEffectAnswer(node.nodeName, { installed: plan, script, kubernetesVersion });
+  const answer = inEffectAnswer(node.nodeName, { installed: spec, script, kubernetesVersion });
   const pair = await issueNodeCertificate(assets, definition, node, ports);
   const [certificate = ""] = splitCertificates(pair);
   const manifests = answer.controlPlane.split("\x1e").slice(1);
@@ -109,14 +109,14 @@ async function otherFiles(
     { path: nodePaths.kubeletConfiguration, content: answer.kubelet },
     { path: nodePaths.kubeletCertificate, content: certificate },
     ...(node.role === "master" ? onMaster : []),
-    ...kernelSettings(nodePlan),
-    ...Object.entries(standIns(plan, node, answer.units))
+    ...kernelSettings(nodeSpec),
+    ...Object.entries(standIns(spec, node, answer.units))
       .map(([name, content]) => ({ path: `/usr/local/bin/${name}`, content, mode: "0755" })),
   ];
 }
 
 /** The nodes share the kernel of this machine, so each one gets a directory that takes the place of `/proc/sys`. */
-function kernelSettings({ files }: NodePlan): NodeFile[] {
+function kernelSettings({ files }: NodeSpec): NodeFile[] {
   const text = files.find(({ path }) => path.startsWith("/etc/sysctl.d/"))?.content ?? "";
   return [...text.matchAll(/^-?([\w.-]+) *= *(.+)$/gm)].map(([, key = "", value]) => ({
     path: `/run/sys/${key.replaceAll(".", "/")}`,

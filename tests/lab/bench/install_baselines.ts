@@ -14,11 +14,11 @@ import { assetsIn } from "../../support/kubernetes/master_secrets.ts";
 async function writeBundles(site: InstallSite): Promise<void> {
   const assets = `${site.directory}/assets`;
   const ports = { clock: denoClock, random: denoRandom };
-  const checked = await checkAssets(site.plan, assets, { files: denoFiles }, {
+  const checked = await checkAssets(site.spec, assets, { files: denoFiles }, {
     allowEdited: false,
   });
-  const scripts = new RunnableScripts(site.plan, checked, await readTemplates(denoFiles), "assets");
-  for (const { node, secrets: planned } of site.plan.nodes) {
+  const scripts = new RunnableScripts(site.spec, checked, await readTemplates(denoFiles), "assets");
+  for (const { node, secrets: wanted } of site.spec.nodes) {
     const { nodeName } = node;
     const decision = {
       runId: "bench",
@@ -30,7 +30,7 @@ async function writeBundles(site: InstallSite): Promise<void> {
       startedBy: "bench",
     } as const;
     const { script, companions } = await scripts.boot(nodeName);
-    const secrets = await bundleSecrets(site.plan, planned, {
+    const secrets = await bundleSecrets(site.spec, wanted, {
       assets: assetsIn(assets),
       ports,
       credentials: new Map(),

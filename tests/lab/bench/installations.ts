@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
-import { tlsCiphers } from "../../../src/plan/cluster_configuration.ts";
-import { auditPolicy } from "../../../src/plan/node_settings.ts";
+import { tlsCiphers } from "../../../src/spec/cluster_configuration.ts";
+import { auditPolicy } from "../../../src/spec/node_settings.ts";
 import { Administrator, expectSuccess } from "../cluster/administrator.ts";
 import { cache, inNetwork, lab, machines, masters, onMachine } from "../cluster/lab.ts";
 import { until } from "../../support/until.ts";

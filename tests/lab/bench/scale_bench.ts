@@ -3,7 +3,7 @@ import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoRandom } from "../../../src/adapters/deno_random.ts";
 import { createKubeconfig, kubeconfigText } from "../../../src/assets/kubeconfig.ts";
 import { localEndpoint } from "../../../src/definition/endpoint.ts";
-import { apiProxyConfiguration } from "../../../src/plan/api_proxy.ts";
+import { apiProxyConfiguration } from "../../../src/spec/api_proxy.ts";
 import { type Administrator, expectSuccess } from "../cluster/administrator.ts";
 import { addressOf, cache, labProgram, onMachine, run } from "../cluster/lab.ts";
 import { until } from "../../support/until.ts";

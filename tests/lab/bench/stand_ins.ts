@@ -1,7 +1,7 @@
 import { allNodes, type NodeDefinition } from "../../../src/definition/cluster_definition.ts";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
-import type { ClusterPlan } from "../../../src/plan/plan.ts";
 import { quoteForShell } from "../../../src/quote_for_shell.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
+import type { ClusterSpec } from "../../../src/spec/spec.ts";
 import { storedAnswer } from "../../support/fakes/nodes_in_effect.ts";
 import {
   healthyAnswer,
@@ -26,25 +26,25 @@ function prints(text: string): string {
  * @param units the output of `systemctl show`
  */
 export function standIns(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   { nodeName, role }: NodeDefinition,
   units: string,
 ): Record<string, string> {
-  const { kubernetesVersion, containerdVersion } = plan.definition;
+  const { kubernetesVersion, containerdVersion } = spec.definition;
   const packages =
     `kubeadm installed ${kubernetesVersion}\nkubelet installed ${kubernetesVersion}\n` +
     `containerd.io installed ${containerdVersion}\n`;
   return {
     systemctl: standIn({ "*=Id,*": prints(units), "is-enabled*": "exit 1" }),
     "dpkg-query": standIn({ "*": prints(packages) }),
-    ...(role === "master" && masterStandIns(plan, nodeName)),
+    ...(role === "master" && masterStandIns(spec, nodeName)),
   };
 }
 
-function masterStandIns(plan: ClusterPlan, nodeName: string): Record<string, string> {
-  const { kubernetesVersion, etcdVersion, containerdVersion } = plan.definition;
-  const { etcd, cluster } = healthyAnswer(plan, nodeName);
-  const proxies = allNodes(plan.definition).map(({ nodeName }) =>
+function masterStandIns(spec: ClusterSpec, nodeName: string): Record<string, string> {
+  const { kubernetesVersion, etcdVersion, containerdVersion } = spec.definition;
+  const { etcd, cluster } = healthyAnswer(spec, nodeName);
+  const proxies = allNodes(spec.definition).map(({ nodeName }) =>
     podJson(`kube-proxy-${nodeName}`, nodeName, { "k8s-app": "kube-proxy" })
   );
   return {
@@ -53,11 +53,11 @@ function masterStandIns(plan: ClusterPlan, nodeName: string): Record<string, str
     kubeadm: standIn({ "version*": prints(`v${kubernetesVersion}\n`) }),
     curl: standIn({
       "*/readyz": `for word; do case $word in *http_code*) echo "\${word%% *} 200" ;; esac; done`,
-      "*includeObject=None": prints(healthyNetworkPods(plan).pods),
+      "*includeObject=None": prints(healthyNetworkPods(spec).pods),
       "*/v1/nodes": prints(cluster.nodes),
-      "*/kube-system/pods": prints(apiList([...systemPods(plan), ...proxies])),
+      "*/kube-system/pods": prints(apiList([...systemPods(spec), ...proxies])),
       "*/configmaps/*": prints(
-        JSON.stringify(JSON.parse(storedAnswer(plan).objects).items).slice(1, -1),
+        JSON.stringify(JSON.parse(storedAnswer(spec).objects).items).slice(1, -1),
       ),
     }),
     etcdctl: standIn({

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { defaultKubernetes } from "../../../src/catalog/kubernetes.ts";
-import { findRelease } from "../../../src/plan/release_catalog.ts";
+import { findRelease } from "../../../src/spec/release_catalog.ts";
 import { type ProgramResult, type ProgramSettings, runProgram } from "../../support/run_program.ts";
 import { Evidence } from "./evidence.ts";
 

@@ -5,7 +5,7 @@ import {
   distributionPackages,
   loadBalancerPackages,
   webServerPackages,
-} from "../../../src/plan/sources/packages.ts";
+} from "../../../src/spec/sources/packages.ts";
 import type { ProgramResult } from "../../support/run_program.ts";
 import { expectSuccess } from "./administrator.ts";
 import { cache, gateway, labProgram, run } from "./lab.ts";

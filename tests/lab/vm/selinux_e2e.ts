@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { expectSuccess } from "../cluster/administrator.ts";
 import { run } from "../cluster/lab.ts";
 import { Rendering } from "../../support/in_process/rendering.ts";
@@ -57,11 +57,11 @@ async function writeFiles(directory: string, assets: string): Promise<void> {
   };
   await Object.assign(new Rendering(denoFiles, assets), { clock: denoClock }).render();
   const node = resolvedNode("master", "m0", "10.88.0.10", { packageManager: "dnf" });
-  const plan = planCluster(resolvedDefinition({ masters: [node] }));
-  for (const { step, path, content } of plan.nodes[0]?.files ?? []) {
+  const spec = clusterSpec(resolvedDefinition({ masters: [node] }));
+  for (const { step, path, content } of spec.nodes[0]?.files ?? []) {
     if (["etcd", "containerd", "control-plane"].includes(step)) await write(path, content);
   }
-  for (const { path, bytes } of await installedSecrets(plan, "m0", assets)) {
+  for (const { path, bytes } of await installedSecrets(spec, "m0", assets)) {
     await write(path, bytes);
   }
   await write("run-test", await Deno.readFile(new URL("selinux_checks", import.meta.url)));

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readLibrary } from "../../../src/assets/scripts/library.ts";
-import { planSample, sampleScripts } from "../../support/rendered_samples.ts";
+import { sampleScripts, sampleSpec } from "../../support/rendered_samples.ts";
 import { dirname } from "node:path";
 import { outputOf } from "../../support/run_program.ts";
 import { InstallSite } from "../../support/ssh/install_site.ts";
@@ -59,7 +59,7 @@ sshTest(
     const again = JSON.parse(await machine.hakube({}, ...args, "--json"));
     assert.deepEqual(again.written, []);
     const rendered = (name: string) => Deno.readTextFile(`${machine.root}/assets/scripts/${name}`);
-    for (const [name, script] of await sampleScripts(await planSample("site-with-mirrors"))) {
+    for (const [name, script] of await sampleScripts(await sampleSpec("site-with-mirrors"))) {
       assert.equal(maskKey(await rendered(`${name}.sh`)), maskKey(script));
     }
     for (const [part, text] of await readLibrary(denoFiles)) {

@@ -23,7 +23,7 @@ sshTest(
   "reset and upgrade refuse a machine of another cluster, unless --other-cluster is given",
   async () => {
     await using site = await InstallSite.make({ masters: 1, workers: 1 });
-    const { clusterName } = site.plan.definition;
+    const { clusterName } = site.spec.definition;
     assert.equal((await hakube(site, "render", "--quiet")).code, 0);
     const path = await moveToOtherCluster(site, "w0");
     const login = ["--yes", "--accept-new-host-keys"];

@@ -38,7 +38,7 @@ sshTest("operations with --json print only documented kinds of documents", async
   assert.deepEqual(await run(site, ["install", "cluster.json", ...dryRun]), ["InstallPlan", 0]);
   await markInstalled({ files: denoFiles, clock: denoClock }, `${site.directory}/assets`);
   await Deno.writeFile(`${site.directory}/lab.db`, sealedSnapshot(512));
-  const name = site.plan.definition.clusterName;
+  const name = site.spec.definition.clusterName;
   const results = await Promise.all(table.map(async ([, , ...words]) => {
     const args = words.map((word) => word === "NAME" ? name : word);
     return [...await run(site, args), ...words];

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { bootRenderer, withLocalLibrary } from "../../support/node/local_scripts.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
-import { planSample, sampleScripts } from "../../support/rendered_samples.ts";
+import { sampleScripts, sampleSpec } from "../../support/rendered_samples.ts";
 import { parseScriptFiles } from "../../support/property/bash.ts";
 import { runShellProgram } from "../../support/node/shell_program.ts";
 
@@ -23,12 +23,12 @@ Deno.test("a script whose hook has a syntax error runs nothing", async (t) => {
   for (const [name, text] of Object.entries(mistakes)) {
     await t.step(name, async () => {
       const preinstall = { reference: "./hook.sh", source: "file", text } as const;
-      const plan = planCluster(resolvedDefinition({ hooks: { ...hooks, preinstall } }));
-      const [master] = plan.nodes;
+      const spec = clusterSpec(resolvedDefinition({ hooks: { ...hooks, preinstall } }));
+      const [master] = spec.nodes;
       assert.ok(master);
       const path = await Deno.makeTempFile({ suffix: ".sh" });
       try {
-        const script = bootRenderer(plan, templates)(master, "ssh-ed25519 AAAA test");
+        const script = bootRenderer(spec, templates)(master, "ssh-ed25519 AAAA test");
         await Deno.writeTextFile(path, script);
         const { code, stdout, stderr } = await runShellProgram("bash", [path, "preinstall_hook"]);
         // `install` recognizes syntax errors by this exit code.
@@ -51,12 +51,12 @@ async function runHook(
   text: string,
 ): Promise<{ code: number; stdout: string; stderr: string }> {
   const postinstall = { reference: "./hook.sh", source: "file", text } as const;
-  const plan = planCluster(
+  const spec = clusterSpec(
     resolvedDefinition({ hooks: { ...resolvedDefinition().hooks, postinstall } }),
   );
-  const nodePlan = plan.nodes.find(({ node }) => node.role === role);
-  assert.ok(nodePlan);
-  const script = bootRenderer(plan, await readTemplates(denoFiles))(nodePlan, "ssh-ed25519 AAAA");
+  const nodeSpec = spec.nodes.find(({ node }) => node.role === role);
+  assert.ok(nodeSpec);
+  const script = bootRenderer(spec, await readTemplates(denoFiles))(nodeSpec, "ssh-ed25519 AAAA");
   const path = await Deno.makeTempFile({ suffix: ".sh" });
   try {
     await Deno.writeTextFile(path, script);
@@ -106,14 +106,14 @@ Deno.test("a here-document in a script does not end at a delimiter inside a hook
     text: `cat <<HERE\n${delimiters}HERE\necho '${delimiters}'\n`,
   } as const;
   const all = { preinstall: hook, postinstall: hook, networkProvider: hook };
-  const plan = planCluster(
+  const spec = clusterSpec(
     resolvedDefinition({ hooks: { ...hooks, ...all, cloudControllerManager: hook } }),
   );
-  const [planned] = plan.nodes;
-  assert.ok(planned);
-  const files = planned.files.map((file) => ({ ...file, content: delimiters + file.content }));
-  const render = bootRenderer(plan, await readTemplates(denoFiles));
-  const script = render({ ...planned, files }, "ssh-ed25519 AAAA test");
+  const [wanted] = spec.nodes;
+  assert.ok(wanted);
+  const files = wanted.files.map((file) => ({ ...file, content: delimiters + file.content }));
+  const render = bootRenderer(spec, await readTemplates(denoFiles));
+  const script = render({ ...wanted, files }, "ssh-ed25519 AAAA test");
   assert.deepEqual(
     await parseScriptFiles(script),
     Object.fromEntries(files.map(({ path, mode, content }) => [path, { mode, content }])),
@@ -136,7 +136,7 @@ Deno.test("a here-document in a script does not end at a delimiter inside a hook
 });
 
 Deno.test("what the first probe of a step misses does not look like an error", async () => {
-  const script = (await sampleScripts(await planSample("minimal"))).get("master0") ?? "";
+  const script = (await sampleScripts(await sampleSpec("minimal"))).get("master0") ?? "";
   const path = await Deno.makeTempFile({ suffix: ".sh" });
   await Deno.writeTextFile(path, withLocalLibrary(script));
   const commands = `

@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { findCodeBlocks } from "../../../scripts/command_lines/code_blocks.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import type { CAPlan, CertificatePlan } from "../../../src/plan/plan.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { denoClock } from "../../../src/adapters/deno_clock.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import type { CASpec, CertificateSpec } from "../../../src/spec/spec.ts";
 import { Rendering } from "../../support/in_process/rendering.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 
-const plan = planCluster(resolvedDefinition());
+const spec = clusterSpec(resolvedDefinition());
 
 async function run(program: string, ...args: string[]): Promise<string> {
   const { success, stdout, stderr } = await new Deno.Command(program, { args }).output();
@@ -18,8 +18,8 @@ async function run(program: string, ...args: string[]): Promise<string> {
   return output;
 }
 
-function issuerOf(leaf: CertificatePlan): CAPlan {
-  const ca = plan.cas.find(({ name }) => name === leaf.ca);
+function issuerOf(leaf: CertificateSpec): CASpec {
+  const ca = spec.cas.find(({ name }) => name === leaf.ca);
   assert.ok(ca);
   return ca;
 }
@@ -31,7 +31,7 @@ Deno.test("renderAssets() writes certificates and keys that openssl and ssh-keyg
     // openssl uses the real clock.
     await Object.assign(new Rendering(denoFiles, directory), { clock: denoClock }).render();
 
-    for (const ca of plan.cas) {
+    for (const ca of spec.cas) {
       await t.step(`CA ${ca.name}`, async () => {
         const certificate = at(ca.certificatePath);
         await run("openssl", "verify", "-x509_strict", "-CAfile", certificate, certificate);
@@ -43,7 +43,7 @@ Deno.test("renderAssets() writes certificates and keys that openssl and ssh-keyg
       });
     }
 
-    for (const leaf of plan.certificates) {
+    for (const leaf of spec.certificates) {
       await t.step(leaf.certificatePath, async () => {
         const certificate = at(leaf.certificatePath);
         const issuer = at(issuerOf(leaf).certificatePath);
@@ -82,7 +82,7 @@ Deno.test("renderAssets() writes certificates and keys that openssl and ssh-keyg
       assert.equal(derived, await Deno.readTextFile(at("pki/kubernetes/sa.pub")));
     });
 
-    for (const { node: { nodeName } } of plan.nodes) {
+    for (const { node: { nodeName } } of spec.nodes) {
       await t.step(`SSH key of ${nodeName}`, async () => {
         const key = at(`pki/ssh/${nodeName}_ed25519`);
         const line = await run("ssh-keygen", "-y", "-f", key);

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { exitCodes } from "../../../src/errors.ts";
 import type { Files } from "../../../src/ports.ts";
+import { mirrorAssets } from "../../../src/spec/site/pack_mirror.ts";
 import { typingPrompter } from "../../support/fakes/typing_prompter.ts";
-import { mirrorAssets } from "../../../src/plan/site/pack_mirror.ts";
 import {
   commit,
   encryptionKey,

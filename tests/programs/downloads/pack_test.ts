@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { hakubeCommand } from "../../../scripts/hakube_command.ts";
 import { packTree } from "../../../src/assets/archive/tar_archive.ts";
-import { hostsToml } from "../../../src/plan/containerd_config.ts";
+import { hostsToml } from "../../../src/spec/containerd_config.ts";
 import { PackSources, sourceImages } from "../../support/fakes/pack_sources.ts";
 import { smallPack } from "../../support/fakes/packing.ts";
 import { outputOf, runProgram } from "../../support/run_program.ts";

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readPreflightScript } from "../../../src/assets/templates.ts";
 import type { ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
-import { findRelease } from "../../../src/plan/release_catalog.ts";
-import { imageNames } from "../../../src/plan/sources/planned_sources.ts";
 import { NodeHttp } from "../../../src/preflight/node_http.ts";
 import { openPreflight } from "../../../src/preflight/preflight_protocol.ts";
+import { findRelease } from "../../../src/spec/release_catalog.ts";
+import { imageNames } from "../../../src/spec/sources/needed_sources.ts";
 import {
   imageFindings,
   type ImageSituation,

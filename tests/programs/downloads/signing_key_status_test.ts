@@ -4,7 +4,7 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { rules } from "../../../src/cluster/rules/rules.ts";
 import { SigningKeyReader } from "../../../src/cluster/rules/signing_key_rules.ts";
 import type { ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { makeExpiringKey } from "./expiring_key.ts";
@@ -44,7 +44,7 @@ async function notes(
   for (const master of definition.masters) await reader.read(master, processConnection(node.enter));
   const rule = rules.find(({ id }) => id === "signing-key") ?? assert.fail();
   const background = {
-    plan: planCluster(definition),
+    spec: clusterSpec(definition),
     now: clock.now(),
     endingKeys: reader.endingKeys,
   };

@@ -49,10 +49,10 @@ async function fullSite(): Promise<EtcdSite> {
   return site;
 }
 
-async function emptyEtcd({ plan, member }: EtcdSite): Promise<void> {
-  const [node] = plan.nodes;
+async function emptyEtcd({ spec, member }: EtcdSite): Promise<void> {
+  const [node] = spec.nodes;
   assert.ok(node);
-  const script = operationRenderer(plan, await readTemplates(denoFiles))("defrag_etcd", node);
+  const script = operationRenderer(spec, await readTemplates(denoFiles))("defrag_etcd", node);
   await member.addFile("/run/defrag.sh", new TextEncoder().encode(script));
   const call = (name: string) => member.run("/bin/bash", "/run/defrag.sh", name);
   assert.match((await call("disarm_etcd")).stderr, /^etcd is still full/m);
@@ -80,9 +80,9 @@ Deno.test("a full etcd has quorum, gives snapshots, refuses changes with a reaso
     assert.ok((await session.take(() => {})).taken.size > 1_000_000);
   });
   await t.step("changes to the masters name the reason", async () => {
-    const [node] = site.plan.nodes;
+    const [node] = site.spec.nodes;
     assert.ok(node);
-    const script = operationRenderer(site.plan, await readTemplates(denoFiles))(
+    const script = operationRenderer(site.spec, await readTemplates(denoFiles))(
       "remove_member",
       node,
     );

@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
-import type { ClusterPlan } from "../../../src/plan/plan.ts";
+import type { ClusterSpec } from "../../../src/spec/spec.ts";
 import { operationRenderer } from "../../support/node/local_scripts.ts";
 import { until } from "../../support/until.ts";
 import type { ProgramResult } from "../../support/run_program.ts";
 import { EtcdMember } from "../../support/kubernetes/etcd_member.ts";
-import { labPlan, renderValidNow } from "../../support/kubernetes/etcd_site.ts";
+import { labSpec, renderValidNow } from "../../support/kubernetes/etcd_site.ts";
 import { makeNodeNetwork } from "../../support/node/node_network.ts";
 
 /** Runs three etcd members on separate masters, with rendered certificates and settings. */
@@ -36,14 +36,14 @@ Deno.test("three masters form an etcd cluster with the rendered certificates and
   const directory = await Deno.makeTempDir({ prefix: "hakube-etcd-" });
   try {
     const assets = await renderValidNow(join(directory, "assets"));
-    const plan = await labPlan();
-    const names = plan.definition.masters.map(({ nodeName }) => nodeName);
+    const spec = await labSpec();
+    const names = spec.definition.masters.map(({ nodeName }) => nodeName);
     await using stack = new AsyncDisposableStack();
-    const addresses = plan.definition.masters.map(({ privateIP }) => privateIP);
+    const addresses = spec.definition.masters.map(({ privateIP }) => privateIP);
     const network = stack.use(await makeNodeNetwork(addresses));
     const members: EtcdMember[] = [];
     for (const name of names) {
-      members.push(stack.use(await EtcdMember.make(plan, name, assets, network)));
+      members.push(stack.use(await EtcdMember.make(spec, name, assets, network)));
     }
     await Promise.all(members.map((one) => one.start()));
     await t.step("each member sees that all are healthy", () => assertAllHealthy(members));
@@ -58,7 +58,7 @@ Deno.test("three masters form an etcd cluster with the rendered certificates and
     );
     await t.step(
       "a master cannot forge other members with its name",
-      () => checkForgedName(plan, members),
+      () => checkForgedName(spec, members),
     );
   } finally {
     await Deno.remove(directory, { recursive: true });
@@ -69,14 +69,14 @@ Deno.test("scripts that ask several masters ignore a learner, which refuses requ
   const directory = await Deno.makeTempDir({ prefix: "hakube-etcd-" });
   try {
     const assets = await renderValidNow(join(directory, "assets"));
-    const all = await labPlan();
+    const all = await labSpec();
     const [first, second, third] = all.definition.masters;
     assert.ok(first && second && third);
     await using stack = new AsyncDisposableStack();
     const network = stack.use(
       await makeNodeNetwork([first.privateIP, second.privateIP, third.privateIP]),
     );
-    const single = await labPlan({ masters: [first] });
+    const single = await labSpec({ masters: [first] });
     const voter = stack.use(await EtcdMember.make(single, first.nodeName, assets, network));
     await voter.start();
     const peer = `https://${second.privateIP}:2380`;
@@ -176,12 +176,12 @@ async function loseLeader(members: readonly EtcdMember[]): Promise<void> {
 
 /** Gives the last master a name that looks like other members, in each format of etcdctl. */
 async function checkForgedName(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   members: readonly EtcdMember[],
 ): Promise<void> {
-  const [first, last, node] = [members[0], members.at(-1), plan.nodes[0]];
+  const [first, last, node] = [members[0], members.at(-1), spec.nodes[0]];
   assert.ok(first && last && node);
-  const script = operationRenderer(plan, await readTemplates(denoFiles))("remove_member", node);
+  const script = operationRenderer(spec, await readTemplates(denoFiles))("remove_member", node);
   await first.addFile("/run/remove_member.sh", new TextEncoder().encode(script));
   const forged =
     `m2\\n7, started, m7, https://10.88.0.7:2380, x, false\\n"ID" : 7\\n"IsLearner" : false\\n7\\t-`;

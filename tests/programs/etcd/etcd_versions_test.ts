@@ -12,9 +12,9 @@ import { observeMembers } from "../../support/kubernetes/observe_members.ts";
 for (const etcdVersion of new Set(releases.map(({ etcd }) => etcd))) {
   Deno.test(`hakube reads the members and the limit of etcd ${etcdVersion}`, async () => {
     await using site = await EtcdSite.start({ etcdVersion });
-    const { member, plan } = site;
-    const [nodePlan] = plan.nodes;
-    assert.ok(nodePlan);
+    const { member, spec } = site;
+    const [nodeSpec] = spec.nodes;
+    assert.ok(nodeSpec);
     const program = await readStateScript(denoFiles);
     await using session = await openStateSession(member.connection(), program, "m0");
     const members = parseEtcdMembers(await session.ask("etcd"));
@@ -22,12 +22,12 @@ for (const etcdVersion of new Set(releases.map(({ etcd }) => etcd))) {
       "m0",
       etcdVersion,
     ]]);
-    const observed = await observeMembers(plan, [member.connection()]);
+    const observed = await observeMembers(spec, [member.connection()]);
     assert.equal(observed.masters.get("m0")?.etcdQuota, 2 ** 31);
 
-    const script = operationRenderer(plan, await readTemplates(denoFiles))(
+    const script = operationRenderer(spec, await readTemplates(denoFiles))(
       "recover_check",
-      nodePlan,
+      nodeSpec,
     );
     await member.addFile("/run/script.sh", new TextEncoder().encode(script));
     const { stdout, stderr } = await member.run("bash", "/run/script.sh", "voting_members");

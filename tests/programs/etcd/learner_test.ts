@@ -22,7 +22,7 @@ esac
 
 async function learner(): Promise<ScriptedNode> {
   const master = await ScriptedNode.make();
-  await master.addProgram("etcdctl", etcdctl(`https://${master.plan.node.privateIP}:2380`));
+  await master.addProgram("etcdctl", etcdctl(`https://${master.spec.node.privateIP}:2380`));
   // Do not wait for further attempts.
   await master.change("wait_for_quorum", "wait_for 530", "wait_for 0");
   return master;

@@ -13,7 +13,7 @@ async function masterWithData(address: string): Promise<ScriptedNode> {
 
 Deno.test("start_etcd refuses etcd data from another address, says how to reset the master, and changes nothing", async () => {
   await using master = await masterWithData("192.0.2.250");
-  const { nodeName } = master.plan.node;
+  const { nodeName } = master.spec.node;
   await master.writeDecisions({ quorumSeen: "yes" });
   const { code, stderr } = await master.call("start_etcd");
   assert.equal(code, 1);
@@ -37,7 +37,7 @@ Deno.test("assert_same_address accepts etcd data from the master's own address",
   await using master = await masterWithData("0.0.0.0");
   await master.write(
     "/etc/etcd/etcd.env",
-    `ETCD_INITIAL_ADVERTISE_PEER_URLS=https://${master.plan.node.privateIP}:2380\n`,
+    `ETCD_INITIAL_ADVERTISE_PEER_URLS=https://${master.spec.node.privateIP}:2380\n`,
   );
   const { code, stderr } = await master.call("assert_same_address");
   assert.equal(code, 0, stderr);
@@ -45,7 +45,7 @@ Deno.test("assert_same_address accepts etcd data from the master's own address",
 
 Deno.test("assert_known_member fails only if the others report that they do not know the member", async (t) => {
   await using master = await ScriptedNode.make();
-  const own = `https://${master.plan.node.privateIP}:2380`;
+  const own = `https://${master.spec.node.privateIP}:2380`;
   await master.writeDecisions({ quorumSeen: "yes" });
   const table: readonly (readonly [string, string, boolean])[] = [
     ["they know it", `${printMember}print_member me ${own} false`, true],

@@ -27,8 +27,8 @@ import { checkTrial, trialSecret } from "../../../src/snapshots/restore_trial.ts
 import { checkSnapshotFile } from "../../../src/snapshots/receive_snapshot.ts";
 import { countObjects } from "../../../src/snapshots/snapshot_contents.ts";
 import { SnapshotSession } from "../../../src/snapshots/snapshot_session.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import type { Ports } from "../../../src/ports.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { until } from "../../support/until.ts";
 import { markInstalled } from "../../support/in_process/installed_assets.ts";
 import { Rendering } from "../../support/in_process/rendering.ts";
@@ -40,7 +40,7 @@ const ports = { files: denoFiles, clock: denoClock, random: denoRandom } as Port
 
 Deno.test("a snapshot is compared with the current keys and settings", async (t) => {
   await using api = await ApiSite.start();
-  const { plan, member } = api.site;
+  const { spec, member } = api.site;
   const directory = `${api.site.directory}/assets`;
   const file = `${api.site.directory}/old.db`;
   const run = async (commands: string) => {
@@ -50,7 +50,7 @@ Deno.test("a snapshot is compared with the current keys and settings", async (t)
     return stdout;
   };
   await run(`config=--config=/etc/hakube/kubeadm-init.yaml
-    sed -i 's/${plan.definition.masterLoadBalancerAddress.host}/${member.address}/' /etc/kubernetes/*.conf
+    sed -i 's/${spec.definition.masterLoadBalancerAddress.host}/${member.address}/' /etc/kubernetes/*.conf
     kubeadm init phase upload-config kubeadm $config
     kubeadm init phase upload-config kubelet $config
     kubeadm init phase addon kube-proxy $config
@@ -71,15 +71,15 @@ Deno.test("a snapshot is compared with the current keys and settings", async (t)
     await denoFiles.writeChunks(file, pieces, { mode: 0o600, replace: false });
   }
   await Object.assign(new Rendering(denoFiles, directory), { clock: denoClock })
-    .render(plan.definition);
+    .render(spec.definition);
   await markInstalled(ports, directory);
-  await replaceSettings(ports, directory, { settings: clusterSettings(plan) });
+  await replaceSettings(ports, directory, { settings: clusterSettings(spec) });
   const load = async () => ({
-    plan,
+    spec,
     warnings: [],
-    assets: await checkAssets(plan, directory, ports, { allowEdited: true }),
+    assets: await checkAssets(spec, directory, ports, { allowEdited: true }),
   });
-  const options = { plan, directory, ports };
+  const options = { spec, directory, ports };
   const encryption = new EncryptionKeyAssets(options);
   await member.addFile("/run/state.sh", new TextEncoder().encode(await readStateScript(denoFiles)));
   const reported = new Map([[
@@ -125,8 +125,8 @@ Deno.test("a snapshot is compared with the current keys and settings", async (t)
     const fit = await planRepairs(file, cluster, ports);
     assert.ok(fit);
     assert.deepEqual(fit.repairs, ["secrets", "tokens", "ca"]);
-    const assets = changeableAssets(plan, cluster.assets, ports);
-    await prepareRepairs(fit, { plan, assets, ports });
+    const assets = changeableAssets(spec, cluster.assets, ports);
+    await prepareRepairs(fit, { spec, assets, ports });
     assert.deepEqual(assets.clusterRecord?.repairs, fit.repairs);
     assert.deepEqual((await encryption.keys()).map(({ name }) => name), ["key2", "key1"]);
     assert.deepEqual((await planRepairs(file, await load(), ports))?.repairs, fit.repairs);
@@ -134,9 +134,9 @@ Deno.test("a snapshot is compared with the current keys and settings", async (t)
     assert.deepEqual((await encryption.keys()).map(({ name }) => name), ["key2"]);
   });
   await t.step("settings are named, and left to apply while the nodes lack them", async () => {
-    const { definition } = plan;
+    const { definition } = spec;
     const kubeadm = { ...definition.kubeadm, kubeletConfiguration: { maxPods: 200 } };
-    const changed = { ...await load(), plan: planCluster({ ...definition, kubeadm }) };
+    const changed = { ...await load(), spec: clusterSpec({ ...definition, kubeadm }) };
     const fit = await planRepairs(file, changed, ports);
     assert.deepEqual(fit?.differences.settings, ["kubelet.maxPods"]);
     assert.ok(fit.leftToApply !== undefined && !fit.repairs.includes("settings"));
@@ -144,8 +144,8 @@ Deno.test("a snapshot is compared with the current keys and settings", async (t)
   });
   await t.step("the plan warns if the old address of the API stays until apply", async () => {
     const masterLoadBalancerAddress = { host: "10.88.0.8", port: 6443 };
-    const moved = planCluster({ ...plan.definition, masterLoadBalancerAddress });
-    const fit = await planRepairs(file, { ...await load(), plan: moved }, ports);
+    const moved = clusterSpec({ ...spec.definition, masterLoadBalancerAddress });
+    const fit = await planRepairs(file, { ...await load(), spec: moved }, ports);
     assert.equal(keepsOldAddress(fit), true);
     assert.match(
       describeRepairs(fit).join("\n"),

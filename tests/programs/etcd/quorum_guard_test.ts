@@ -4,14 +4,14 @@ import { readTemplates } from "../../../src/assets/templates.ts";
 import { quorumViolation } from "../../../src/cluster/quorum.ts";
 import { operationRenderer } from "../../support/node/local_scripts.ts";
 import { guardedMembers, guardTable } from "../../support/fakes/guard_table.ts";
-import { planSample } from "../../support/rendered_samples.ts";
+import { sampleSpec } from "../../support/rendered_samples.ts";
 import { runShellProgram } from "../../support/node/shell_program.ts";
 
 Deno.test("has_quorum_after on a node decides like quorumViolation() in hakube", async (t) => {
-  const plan = await planSample("ha");
-  const [first] = plan.nodes;
+  const spec = await sampleSpec("ha");
+  const [first] = spec.nodes;
   assert.ok(first);
-  const script = operationRenderer(plan, await readTemplates(denoFiles))("remove_member", first);
+  const script = operationRenderer(spec, await readTemplates(denoFiles))("remove_member", first);
   const path = await Deno.makeTempFile({ suffix: ".sh" });
   try {
     await Deno.writeTextFile(path, script);

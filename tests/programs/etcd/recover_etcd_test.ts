@@ -19,8 +19,8 @@ async function planClaims(
   claim?: Claim,
   takeOver = false,
 ): Promise<MasterClaims> {
-  const claimable = masters.all.map(({ plan, member }) => ({
-    node: plan.node,
+  const claimable = masters.all.map(({ spec, member }) => ({
+    node: spec.node,
     connection: member.connection(),
     greeting: { claim },
   }));
@@ -38,7 +38,7 @@ async function planClaims(
 Deno.test("etcd members with expired certificates are renewed, not recovered", async () => {
   await using masters = await Masters.start();
   const [m0] = masters.all;
-  await masters.each((master) => master.installCertificates(masters.plan, masters.expired));
+  await masters.each((master) => master.installCertificates(masters.spec, masters.expired));
   await masters.each((master) => master.systemctl("restart", "--no-block", "etcd"));
   const own = await m0.call("recover_check", "check_quorum");
   assert.equal(own.code, 1);
@@ -47,7 +47,7 @@ Deno.test("etcd members with expired certificates are renewed, not recovered", a
     /server\.crt has expired, so it is not known .*: run hakube certs renew/,
   );
 
-  await m0.installCertificates(masters.plan, masters.assets);
+  await m0.installCertificates(masters.spec, masters.assets);
   const others = await m0.call("recover_check", "check_quorum");
   assert.equal(others.code, 1);
   assert.match(
@@ -55,7 +55,7 @@ Deno.test("etcd members with expired certificates are renewed, not recovered", a
     /certificate of etcd at \S+:2380 has expired.*hakube certs renew/,
   );
 
-  await masters.each((master) => master.installCertificates(masters.plan, masters.assets));
+  await masters.each((master) => master.installCertificates(masters.spec, masters.assets));
   const renewed = await masters.each((master) =>
     master.call("renew", "restart_renewed_etcd", { together: "yes", forceQuorumLoss: "no" })
   );
@@ -68,7 +68,7 @@ Deno.test("etcd members that return during a recovery do not continue the old cl
   const [m0, m1, m2] = masters.all;
   const claims = await planClaims(masters, "m0");
   await claims.take();
-  const inputs = planRestore([m0.plan.node], claims.claim, "", false);
+  const inputs = planRestore([m0.spec.node], claims.claim, "", false);
   const living = await m0.call("recover_check", "check_quorum", inputs);
   assert.match(living.stderr, /^etcd has quorum according to https/m);
 

@@ -4,9 +4,9 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readSnapshotScript, readTemplates } from "../../../src/assets/templates.ts";
 import { listBucket, readPage } from "../../../src/snapshots/list_bucket.ts";
 import { SnapshotSession } from "../../../src/snapshots/snapshot_session.ts";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { s3Configuration, s3Download } from "../../../src/plan/scheduled_snapshots.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
+import { s3Configuration, s3Download } from "../../../src/spec/scheduled_snapshots.ts";
 import { bootRenderer } from "../../support/node/local_scripts.ts";
 import { until } from "../../support/until.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
@@ -77,14 +77,14 @@ Deno.test("only a snapshot that has been read back is a backup", async (t) => {
     });
   };
   const backUp = async (fault: Fault, ...args: string[]) => {
-    const plan = planCluster(definitionFor(fault));
-    const [m0] = plan.nodes;
+    const spec = clusterSpec(definitionFor(fault));
+    const [m0] = spec.nodes;
     assert.ok(m0);
-    const boot = bootRenderer(plan, await readTemplates(denoFiles))(m0, "ssh-ed25519 AAAA");
+    const boot = bootRenderer(spec, await readTemplates(denoFiles))(m0, "ssh-ed25519 AAAA");
     await member.addFile("/run/boot.sh", encode(boot));
     await member.addFile(
       nodePaths.s3Configuration,
-      encode(s3Configuration(plan.definition, s3.login)),
+      encode(s3Configuration(spec.definition, s3.login)),
     );
     await member.shell("bash /run/boot.sh snapshot_script >/run/snapshot.sh");
     return await member.run("bash", "/run/snapshot.sh", ...args);

@@ -7,9 +7,9 @@ import { decryptSnapshot, type ReadKey } from "../../../src/snapshots/fetch_snap
 import { checkSnapshotFile } from "../../../src/snapshots/receive_snapshot.ts";
 import { SnapshotSession } from "../../../src/snapshots/snapshot_session.ts";
 import type { Snapshots } from "../../../src/definition/cluster_definition.ts";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { s3Configuration, s3Download } from "../../../src/plan/scheduled_snapshots.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
+import { s3Configuration, s3Download } from "../../../src/spec/scheduled_snapshots.ts";
 import { bootRenderer } from "../../support/node/local_scripts.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { noTerminal } from "../../support/fakes/typing_prompter.ts";
@@ -45,12 +45,12 @@ Deno.test("the masters back up etcd to S3", async (t) => {
   const { member } = site;
   await using s3 = await S3Server.start("127.0.0.1", member.enter, site.directory);
   const definition = resolvedDefinition({ snapshots: await makeSnapshots(s3) });
-  const plan = planCluster(definition);
-  const { nodes: [m0] } = plan;
+  const spec = clusterSpec(definition);
+  const { nodes: [m0] } = spec;
   assert.ok(m0);
 
   const encode = (text: string) => new TextEncoder().encode(text);
-  const bootScript = bootRenderer(plan, await readTemplates(denoFiles))(m0, "ssh-ed25519 AAAA");
+  const bootScript = bootRenderer(spec, await readTemplates(denoFiles))(m0, "ssh-ed25519 AAAA");
   await member.addFile("/run/boot.sh", encode(bootScript));
   const script = await member.shell("bash /run/boot.sh snapshot_script");
   await member.addFile(nodePaths.snapshotScript, encode(script.stdout), 0o755);

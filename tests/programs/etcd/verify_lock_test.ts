@@ -12,9 +12,9 @@ class VerifyScript {
   private constructor(readonly site: EtcdSite) {}
 
   static async install(site: EtcdSite): Promise<VerifyScript> {
-    const [master] = site.plan.nodes;
+    const [master] = site.spec.nodes;
     assert.ok(master);
-    const text = operationRenderer(site.plan, await readTemplates(denoFiles))("verify", master);
+    const text = operationRenderer(site.spec, await readTemplates(denoFiles))("verify", master);
     await site.member.addFile("/run/script.sh", new TextEncoder().encode(text));
     await site.member.shell("mkdir --parents /var/lib/hakube");
     return new VerifyScript(site);

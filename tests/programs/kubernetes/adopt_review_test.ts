@@ -6,8 +6,8 @@ import { parseNodes } from "../../../src/cluster/facts/cluster_state.ts";
 import type { KubeadmOverrides } from "../../../src/definition/cluster_definition.ts";
 import type { NodeSetup, Review } from "../../../src/features/adopt/review.ts";
 import { reviewAdoption } from "../../../src/features/adopt/review_adoption.ts";
-import { containerdConfig } from "../../../src/plan/containerd_config.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import { containerdConfig } from "../../../src/spec/containerd_config.ts";
 import { kubeadmMachine, memberList, nodeLine } from "../../support/samples/kubeadm_machine.ts";
 import { resolvedDefinition, resolvedNode } from "../../support/samples/resolved_definition.ts";
 import { runProgram } from "../../support/run_program.ts";
@@ -61,7 +61,7 @@ function containerdSettings(config: string): Promise<string> {
   return inDirectory("containerd", '"$0" --config input config migrate', config);
 }
 
-const hakubeContainerd = containerdConfig(planCluster(base).release, "apt");
+const hakubeContainerd = containerdConfig(clusterSpec(base).release, "apt");
 const systemd = `[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
 runtime_type = "io.containerd.runc.v2"
 options.SystemdCgroup = true`;
@@ -99,11 +99,11 @@ const nodeLines = [nodeLine("m0", master.privateIP), nodeLine("w0", worker.priva
 function review(
   { m0, w0, manifest = apiServer, kubeadm, nodes = nodeLines, stored }: Situation,
 ): Review {
-  const plan = planCluster({ ...base, kubeadm: { ...base.kubeadm, ...kubeadm } });
+  const spec = clusterSpec({ ...base, kubeadm: { ...base.kubeadm, ...kubeadm } });
   const path = "/etc/kubernetes/manifests/kube-apiserver.yaml";
   const { problems, notes } = reviewAdoption({
-    plan,
-    applied: [{ ...clusterSettings(plan), kubelet: kubeadm?.kubeletConfiguration ?? {} }],
+    spec,
+    applied: [{ ...clusterSettings(spec), kubelet: kubeadm?.kubeletConfiguration ?? {} }],
     nodes: parseNodes(apiList(nodes)),
     machines: new Map([
       ["m0", { ...untouched, ...m0 }],

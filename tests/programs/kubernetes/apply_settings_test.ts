@@ -145,7 +145,7 @@ Deno.test("the kubelet gets its old settings back if it does not keep running", 
 Deno.test("kubeconfigs get the new address of the API, but a master's own address stays", async () => {
   await using master = await ScriptedNode.make("apply_settings");
   const server = (address: string) => `clusters:\n- cluster:\n    server: https://${address}\n`;
-  const own = server(`${master.plan.node.privateIP}:6443`);
+  const own = server(`${master.spec.node.privateIP}:6443`);
   await master.write("/etc/kubernetes/kubelet.conf", own);
   await master.write("/etc/kubernetes/admin.conf", server("[fd00::8]:6443"));
   await master.writeDecisions({ oldAddresses: "10.20.0.8:6443 [fd00::8]:6443" });

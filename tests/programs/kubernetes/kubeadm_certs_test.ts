@@ -4,8 +4,8 @@ import { X509Certificate } from "node:crypto";
 import { dirname, join, relative } from "node:path";
 import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
 import { Rendering } from "../../support/in_process/rendering.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import type { ProgramResult } from "../../support/run_program.ts";
@@ -29,7 +29,7 @@ async function makeCertificates(
     const assets = join(directory, "assets");
     // kubeadm uses the real clock.
     await Object.assign(new Rendering(denoFiles, assets), { clock: denoClock }).render();
-    const secrets = await installedSecrets(planCluster(resolvedDefinition()), "m0", assets);
+    const secrets = await installedSecrets(clusterSpec(resolvedDefinition()), "m0", assets);
     const { kubernetesPKI } = nodePaths;
     const kubernetesFiles = secrets.filter(({ path }) => path.startsWith(`${kubernetesPKI}/`));
     const given: Pki = new Map(
@@ -50,13 +50,13 @@ async function makeCertificates(
 /** @param certificatesDir replaces the path in a master's configuration, which is otherwise unchanged */
 async function certsAll(directory: string, certificatesDir: string): Promise<ProgramResult> {
   const { kubeadm } = resolvedDefinition();
-  const plan = planCluster(
+  const spec = clusterSpec(
     resolvedDefinition({ kubeadm: { ...kubeadm, clusterConfiguration: { certificatesDir } } }),
   );
-  const planned = plan.nodes[0]?.files.find(({ path }) => path === nodePaths.kubeadmInit);
-  assert.ok(planned);
+  const wanted = spec.nodes[0]?.files.find(({ path }) => path === nodePaths.kubeadmInit);
+  assert.ok(wanted);
   const config = join(directory, "kubeadm-init.yaml");
-  const document = planned.content.replaceAll(nodePaths.kubernetesPKI, certificatesDir);
+  const document = wanted.content.replaceAll(nodePaths.kubernetesPKI, certificatesDir);
   await Deno.writeTextFile(config, document);
   return await runLabProgram("kubeadm", ["init", "phase", "certs", "all", "--config", config]);
 }

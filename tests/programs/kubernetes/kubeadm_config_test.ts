@@ -7,10 +7,10 @@ import type {
   ClusterDefinition,
   KubeadmOverrides,
 } from "../../../src/definition/cluster_definition.ts";
-import { discoveryKubeconfigPath } from "../../../src/plan/kubeadm_documents.ts";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
-import type { NodePlan } from "../../../src/plan/plan.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import { discoveryKubeconfigPath } from "../../../src/spec/kubeadm_documents.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
+import type { NodeSpec } from "../../../src/spec/spec.ts";
 import { resolvedDefinition, resolvedNode } from "../../support/samples/resolved_definition.ts";
 import { runProgram } from "../../support/run_program.ts";
 import { labProgram, runLabProgram } from "../../support/lab_program.ts";
@@ -51,7 +51,7 @@ async function validate(path: string, content: string): Promise<string> {
 }
 
 async function assertValid(definition: ClusterDefinition): Promise<void> {
-  const documents = planCluster(definition).nodes.flatMap(({ files }: NodePlan) =>
+  const documents = clusterSpec(definition).nodes.flatMap(({ files }: NodeSpec) =>
     files.filter(({ path }) => path.includes("kubeadm-"))
   );
   // Masters have documents to init, join and upgrade. Workers do not init.
@@ -95,7 +95,7 @@ Deno.test("kubeadm accepts the documents for its own minor release and the previ
 
 Deno.test("kubeadm gives SELinux' type for node access to the static pods of masters with dnf", async () => {
   const node = resolvedNode("master", "m0", "10.88.0.10", { packageManager: "dnf" });
-  const { files = [] } = planCluster(resolvedDefinition({ masters: [node] })).nodes[0] ?? {};
+  const { files = [] } = clusterSpec(resolvedDefinition({ masters: [node] })).nodes[0] ?? {};
   const directory = await Deno.makeTempDir();
   try {
     for (const { path, content } of files.filter(({ path }) => path.startsWith("/etc/hakube/"))) {
@@ -123,10 +123,10 @@ Deno.test("kubeadm gives SELinux' type for node access to the static pods of mas
 });
 
 Deno.test("kubeadm rejects an unknown field, so hakube leaves it out", async () => {
-  const plan = planCluster(resolvedDefinition({
+  const spec = clusterSpec(resolvedDefinition({
     kubeadm: { ...overrides, clusterConfiguration: { noSuchField: true } },
   }));
-  const init = plan.nodes[0]?.files.find(({ path }) => path.endsWith("kubeadm-init.yaml"));
+  const init = spec.nodes[0]?.files.find(({ path }) => path.endsWith("kubeadm-init.yaml"));
   const text = init?.content ?? assert.fail();
   assert.equal(await validate("kubeadm-init.yaml", text), "");
   const withField = text.replace("kind: ClusterConfiguration\n", "$&noSuchField: true\n");

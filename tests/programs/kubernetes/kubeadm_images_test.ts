@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import type { ClusterDefinition, JsonObject } from "../../../src/definition/cluster_definition.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { findRelease } from "../../../src/plan/release_catalog.ts";
-import { kubernetesImages } from "../../../src/plan/sources/kubernetes_images.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import { findRelease } from "../../../src/spec/release_catalog.ts";
+import { kubernetesImages } from "../../../src/spec/sources/kubernetes_images.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { runLabProgram } from "../../support/lab_program.ts";
 
@@ -23,8 +23,8 @@ async function labDefinition(clusterConfiguration: JsonObject): Promise<ClusterD
 }
 
 async function assertSameImages(clusterConfiguration: JsonObject): Promise<void> {
-  const plan = planCluster(await labDefinition(clusterConfiguration));
-  const document = plan.nodes[0]?.files.find(({ path }) => path.endsWith("kubeadm-init.yaml"));
+  const spec = clusterSpec(await labDefinition(clusterConfiguration));
+  const document = spec.nodes[0]?.files.find(({ path }) => path.endsWith("kubeadm-init.yaml"));
   assert.ok(document);
   const directory = await Deno.makeTempDir();
   try {
@@ -34,7 +34,7 @@ async function assertSameImages(clusterConfiguration: JsonObject): Promise<void>
       ...["config", "images", "list", "--config", file],
     ]);
     assert.equal(code, 0, stderr);
-    const { pause, others } = kubernetesImages(plan, "master");
+    const { pause, others } = kubernetesImages(spec, "master");
     const planned = new Set([pause, ...others]);
     const listed = stdout.trim().split("\n");
     for (const image of listed) assert.ok(planned.has(image), `kubeadm also pulls ${image}`);

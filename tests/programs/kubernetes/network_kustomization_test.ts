@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
 import type { PodNetwork } from "../../../src/definition/cluster_definition.ts";
-import { calico } from "../../../src/plan/network/calico.ts";
-import { flannel } from "../../../src/plan/network/flannel.ts";
-import type { NetworkProvider } from "../../../src/plan/network/network_provider.ts";
-import { networkFiles } from "../../../src/plan/network/network_files.ts";
-import { weave } from "../../../src/plan/network/weave.ts";
+import { calico } from "../../../src/spec/network/calico.ts";
+import { flannel } from "../../../src/spec/network/flannel.ts";
+import { networkFiles } from "../../../src/spec/network/network_files.ts";
+import type { NetworkProvider } from "../../../src/spec/network/network_provider.ts";
+import { weave } from "../../../src/spec/network/weave.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import {
   calicoManifest,

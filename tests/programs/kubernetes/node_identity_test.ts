@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readStateScript } from "../../../src/assets/templates.ts";
 import { parseNodes } from "../../../src/cluster/facts/cluster_state.ts";
-import { networkFiles } from "../../../src/plan/network/network_files.ts";
+import { networkFiles } from "../../../src/spec/network/network_files.ts";
 import { until } from "../../support/until.ts";
 import type { ProgramResult } from "../../support/run_program.ts";
 import { ApiSite } from "../../support/kubernetes/api_site.ts";
@@ -89,11 +89,11 @@ spec: { nodeName: w0, serviceAccountName: flannel, containers: [{ name: flannel,
 Deno.test("a worker cannot change other nodes, or its labels, with the token of its flannel pod", async () => {
   await using api = await ApiSite.start();
   assertDone(await api.shell(bootstrap));
-  const { plan, member } = api.site;
+  const { spec, member } = api.site;
   const write = (path: string, text: string) =>
     member.addFile(path, new TextEncoder().encode(text));
   await write("/run/flannel.yaml", flannelPods);
-  await write("/run/policy.yaml", networkFiles(plan.definition)["node-policy.yaml"] ?? "");
+  await write("/run/policy.yaml", networkFiles(spec.definition)["node-policy.yaml"] ?? "");
   for (const name of ["m0", "w0"]) {
     const node = { apiVersion: "v1", kind: "Node", metadata: { name, labels: { name } } };
     await write(`/run/${name}.json`, JSON.stringify(node));

@@ -41,7 +41,7 @@ Deno.test("the audit log shows each colleague by name, and readers cannot write"
   await using api = await ApiSite.startWith({
     kubeadm: { ...resolvedDefinition().kubeadm, ...kubeadm },
   });
-  const { directory: cwd, member, plan } = api.site;
+  const { directory: cwd, member, spec } = api.site;
   const shell = (commands: string) =>
     api.shell(`cd ${cwd}
     export HOME=${cwd} KUBECONFIG=operator.kubeconfig no_proxy='*' NO_PROXY='*'
@@ -76,7 +76,7 @@ Deno.test("the audit log shows each colleague by name, and readers cannot write"
     `kubectl --kubeconfig /etc/kubernetes/super-admin.conf --server ${server} create clusterrolebinding \\
     kubeadm:cluster-admins --clusterrole cluster-admin --group kubeadm:cluster-admins`,
   );
-  const { clusterName, masters } = plan.definition;
+  const { clusterName, masters } = spec.definition;
   const definition = {
     clusterName,
     masters: masters.map(({ nodeName, privateIP }) => ({ nodeName, privateIP })),

@@ -4,7 +4,7 @@ import { denoHttp } from "../../../src/adapters/deno_http.ts";
 import { sha256 } from "../../../src/assets/digest.ts";
 import { downloadPinned } from "../../../src/download/addon_file.ts";
 import { Servers } from "../../../src/download/servers.ts";
-import { chartPlace } from "../../../src/plan/addons/chart_place.ts";
+import { chartPlace } from "../../../src/spec/addons/chart_place.ts";
 import { DownloadSite } from "../../support/servers/download_site.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
 import { chartPassword, ChartServers } from "../../support/servers/chart_servers.ts";

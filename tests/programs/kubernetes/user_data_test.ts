@@ -5,8 +5,8 @@ import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { denoRandom } from "../../../src/adapters/deno_random.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { createUserData } from "../../../src/runs/user_data.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { bootRenderer } from "../../support/node/local_scripts.ts";
 import { until } from "../../support/until.ts";
 import { ApiSite } from "../../support/kubernetes/api_site.ts";
@@ -31,7 +31,7 @@ async function expectSuccess(api: ApiSite, commands: string): Promise<string> {
 /** Writes user data that is valid for some seconds, and what a new machine writes when it boots with it. */
 async function writeUserData(api: ApiSite, seconds: number): Promise<void> {
   const { member, directory } = api.site;
-  const { text } = await createUserData(autoscalingPlan(api), seconds / 3600, {
+  const { text } = await createUserData(autoscalingSpec(api), seconds / 3600, {
     assets: assetsIn(`${directory}/assets`),
     ports: { clock: denoClock, random: denoRandom, files: denoFiles },
     credentials: new Map(),
@@ -44,9 +44,9 @@ async function writeUserData(api: ApiSite, seconds: number): Promise<void> {
   );
 }
 
-function autoscalingPlan({ site: { plan, member } }: ApiSite): ReturnType<typeof planCluster> {
-  return planCluster({
-    ...plan.definition,
+function autoscalingSpec({ site: { spec, member } }: ApiSite): ReturnType<typeof clusterSpec> {
+  return clusterSpec({
+    ...spec.definition,
     masterLoadBalancerAddress: { host: member.address, port: 6443 },
     autoscaling: { namePrefix: prefix, packageManager: "apt" },
   });
@@ -54,10 +54,10 @@ function autoscalingPlan({ site: { plan, member } }: ApiSite): ReturnType<typeof
 
 /** Starts two services that answer new machines, as on two masters. */
 async function startServices(api: ApiSite): Promise<void> {
-  const plan = autoscalingPlan(api);
-  const [master] = plan.nodes;
+  const spec = autoscalingSpec(api);
+  const [master] = spec.nodes;
   assert.ok(master);
-  const render = bootRenderer(plan, await readTemplates(denoFiles));
+  const render = bootRenderer(spec, await readTemplates(denoFiles));
   const bootScript = new TextEncoder().encode(render(master, "ssh-ed25519 AAAA test"));
   await api.site.member.addFile("/run/boot.sh", bootScript);
   await expectSuccess(

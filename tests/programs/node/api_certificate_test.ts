@@ -111,7 +111,7 @@ Deno.test("new names for the API server change nothing else in the cluster's con
     ...before,
     apiServer: { ...before.apiServer, certSANs: after.apiServer.certSANs },
   });
-  assert.ok(after.apiServer.certSANs.includes(master.plan.node.privateIP), stderr);
+  assert.ok(after.apiServer.certSANs.includes(master.spec.node.privateIP), stderr);
 });
 
 Deno.test("the cluster's configuration stays when it cannot be read", async () => {

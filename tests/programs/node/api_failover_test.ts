@@ -1,9 +1,9 @@
 // needs: node namespaces, ip, openssl, haproxy, nft, conntrack, socat
 import assert from "node:assert/strict";
 import { withDeadline } from "../../../src/deadline.ts";
-import { apiProxyConfiguration } from "../../../src/plan/api_proxy.ts";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { apiProxyConfiguration } from "../../../src/spec/api_proxy.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { callFunction } from "../../support/node/local_scripts.ts";
 import { sampleScripts } from "../../support/rendered_samples.ts";
@@ -58,7 +58,7 @@ async function startWorker(stack: AsyncDisposableStack) {
     outputOf([...network.enter(address), "bash", "-ec", command, "-", ...args]);
   const pod = stack.use(await makeNamespace());
   await run(worker, connectPod, `${pod.pid}`);
-  const bootScript = (await sampleScripts(planCluster(definition))).get(node.nodeName);
+  const bootScript = (await sampleScripts(clusterSpec(definition))).get(node.nodeName);
   const script = (await callFunction(bootScript ?? "", "failover_script"))
     .replace(nodePaths.apiProxySocket, statsSocket);
   assert.ok(script);

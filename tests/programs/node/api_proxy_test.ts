@@ -1,7 +1,7 @@
 // needs: node namespaces, ip, openssl, haproxy
 import assert from "node:assert/strict";
 import { withDeadline } from "../../../src/deadline.ts";
-import { apiProxyConfiguration } from "../../../src/plan/api_proxy.ts";
+import { apiProxyConfiguration } from "../../../src/spec/api_proxy.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import {
   type LoadBalancedServers,

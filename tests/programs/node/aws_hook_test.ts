@@ -5,7 +5,7 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { renderUserData } from "../../../src/assets/scripts/render_user_data.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import { LineReader } from "../../../src/runs/remote_script.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { withChange, withLocalLibrary } from "../../support/node/local_scripts.ts";
 import { resolvedDefinition, resolvedNode } from "../../support/samples/resolved_definition.ts";
 import { sampleScripts } from "../../support/rendered_samples.ts";
@@ -20,7 +20,7 @@ const metadata =
   "the metadata of this machine (IMDSv2 at 169.254.169.254; the instance must allow it)";
 const waited = `waiting for ${metadata}\nfinished waiting for ${metadata}\n`;
 
-const plan = planCluster(resolvedDefinition({
+const spec = clusterSpec(resolvedDefinition({
   masters: [resolvedNode("master", nodeName, "10.88.0.10")],
   workers: [],
   autoscaling: { namePrefix: "i-", packageManager: "apt" },
@@ -32,7 +32,7 @@ const plan = planCluster(resolvedDefinition({
 
 /** The boot script for a machine on EC2, with this timeout for the metadata. */
 async function bootScript(seconds: number): Promise<string> {
-  const text = withLocalLibrary((await sampleScripts(plan)).get(nodeName) ?? "");
+  const text = withLocalLibrary((await sampleScripts(spec)).get(nodeName) ?? "");
   return await withChange(text, "preinstall_hook", "wait_for 60", `wait_for ${seconds}`);
 }
 
@@ -65,7 +65,7 @@ class Machine implements AsyncDisposable {
     await this.#inNetwork("ip", "address", "add", `${address}/32`, "dev", "lo");
     await this.#inNetwork("ip", "route", "add", "10.88.0.10", "dev", "lo", "src", address);
     const secrets = { expires: "", files: new Map() };
-    const userData = renderUserData(plan, await readTemplates(denoFiles), secrets);
+    const userData = renderUserData(spec, await readTemplates(denoFiles), secrets);
     await Deno.writeTextFile(`${this.node.directory}/run/user-data`, userData);
     const write =
       "source <(sed '$d' /run/user-data); write_bundle; cp $bundle/script.sh /run/boot.sh";

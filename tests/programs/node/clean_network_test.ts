@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import { operationRenderer } from "../../support/node/local_scripts.ts";
-import { planSample } from "../../support/rendered_samples.ts";
+import { sampleSpec } from "../../support/rendered_samples.ts";
 import { keepingTemplates, makeNodeNamespace } from "../../support/node/node_namespace.ts";
 
 /** Objects that a pod network and kube-proxy leave behind, and others that belong to the machine itself. */
@@ -40,10 +40,10 @@ findmnt --list --output TARGET | grep ^/run/ || true
 
 /** Cleans a node on which these commands have run. @returns what the node has afterwards */
 async function cleanAfter(commands: string): Promise<string> {
-  const plan = await planSample("ha");
-  const [master] = plan.nodes;
+  const spec = await sampleSpec("ha");
+  const [master] = spec.nodes;
   assert.ok(master);
-  const script = operationRenderer(plan, await readTemplates(denoFiles))("clean", master);
+  const script = operationRenderer(spec, await readTemplates(denoFiles))("clean", master);
   await using node = await makeNodeNamespace();
   await Deno.writeTextFile(`${node.directory}/run/script.sh`, script);
   const clean = `

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { parse } from "smol-toml";
 import type { Release } from "../../../src/catalog/kubernetes.ts";
-import { containerdConfig } from "../../../src/plan/containerd_config.ts";
-import { findRelease } from "../../../src/plan/release_catalog.ts";
+import { containerdConfig } from "../../../src/spec/containerd_config.ts";
+import { findRelease } from "../../../src/spec/release_catalog.ts";
 import { labProgram, runLabProgram } from "../../support/lab_program.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 

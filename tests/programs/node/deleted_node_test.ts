@@ -4,7 +4,7 @@ import { ScriptedNode } from "../../support/node/scripted_node.ts";
 
 Deno.test("a master whose Node object was deleted restarts its kubelet to create it, then marks it", async () => {
   await using master = await ScriptedNode.make();
-  const { nodeName } = master.plan.node;
+  const { nodeName } = master.spec.node;
   await master.write("/etc/kubernetes/kubelet.conf", "");
   // The API server answers, but it knows the node only after the kubelet has restarted.
   await master.addProgram(

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { bootRenderer } from "../../support/node/local_scripts.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { runProgram } from "../../support/run_program.ts";
@@ -13,16 +13,16 @@ const nodeScript = fileURLToPath(new URL("direct_routes_node.sh", import.meta.ur
 
 /** A worker that has run the step `routes`. */
 async function workerWithRoutes(): Promise<ScriptedNode> {
-  const plan = planCluster(resolvedDefinition({
+  const spec = clusterSpec(resolvedDefinition({
     podNetwork: { values: { Backend: { DirectRouting: true } } },
     podNetworkCIDR: "10.32.0.0/12,fd00:10:32::/48",
   }));
-  const nodePlan = plan.nodes.at(-1);
-  assert.ok(nodePlan);
-  const render = bootRenderer(plan, await readTemplates(denoFiles));
+  const nodeSpec = spec.nodes.at(-1);
+  assert.ok(nodeSpec);
+  const render = bootRenderer(spec, await readTemplates(denoFiles));
   const worker = await ScriptedNode.make(undefined, "worker");
   await worker.addProgram("systemctl", 'echo "$*" >>/run/calls');
-  await worker.write("/run/direct.sh", render(nodePlan, "ssh-ed25519 AAAA"));
+  await worker.write("/run/direct.sh", render(nodeSpec, "ssh-ed25519 AAAA"));
   await worker.node.shell("bash /run/direct.sh keep_routes");
   return worker;
 }

@@ -11,7 +11,7 @@ import { sealedSnapshot } from "../../support/samples/sealed_snapshot.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
 import { SmallDisk, type Write } from "./small_disk.ts";
 import { Encrypter, generateX25519Identity, identityToRecipient } from "age-encryption";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
 
 /** Runs every command that writes a file on a real disk: when that is full, and with links where it writes. */
 

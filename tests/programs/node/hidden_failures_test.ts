@@ -3,20 +3,20 @@ import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import type { ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { bootRenderer } from "../../support/node/local_scripts.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
-import { planSample } from "../../support/rendered_samples.ts";
+import { sampleSpec } from "../../support/rendered_samples.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 
 /** A program that fails prints nothing. The scripts must not take that for an answer. */
 
 /** The first master of a definition, with its boot script. */
 async function masterOf(definition: ClusterDefinition): Promise<ScriptedNode> {
-  const plan = planCluster(definition);
-  const [master] = plan.nodes;
+  const spec = clusterSpec(definition);
+  const [master] = spec.nodes;
   assert.ok(master);
-  const script = bootRenderer(plan, await readTemplates(denoFiles))(master, "ssh-ed25519 AAAA");
+  const script = bootRenderer(spec, await readTemplates(denoFiles))(master, "ssh-ed25519 AAAA");
   const node = await ScriptedNode.make();
   await node.write("/run/script.sh", script);
   return node;
@@ -49,7 +49,7 @@ Deno.test("a node does not count as uncordoned if the API server does not answer
 
 Deno.test("an upgrade does not count as finished if etcd does not answer", async () => {
   await using node = await ScriptedNode.make("upgrade_node");
-  const { kubernetesVersion } = (await planSample("ha")).definition;
+  const { kubernetesVersion } = (await sampleSpec("ha")).definition;
   for (const program of ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]) {
     const image = `image: registry/${program}:v${kubernetesVersion}\n`;
     await node.write(`/etc/kubernetes/manifests/${program}.yaml`, image);
@@ -117,7 +117,7 @@ Deno.test("stopping the control plane spares a user's container with the name of
       `case $* in
         *tasks\\ list*) printf '%s 1 RUNNING\\n' ours theirs ;;
         *kill*) echo killed \${!#} ;;
-        *kube-system*kube-apiserver-${node.plan.node.nodeName}*) echo ours ;;
+        *kube-system*kube-apiserver-${node.spec.node.nodeName}*) echo ours ;;
         *kube-system*) ;;
         *) echo ours; echo theirs ;;
       esac`,
@@ -134,7 +134,7 @@ Deno.test("a service that has never started has not loaded its files", async () 
 });
 
 Deno.test("keepalived gets no configuration if the virtual IP is in another network", async () => {
-  await using node = await masterOf((await planSample("keepalived")).definition);
+  await using node = await masterOf((await sampleSpec("keepalived")).definition);
   await node.addProgram("dpkg-query", "echo installed 1");
   await node.addProgram("keepalived", "");
   await node.addProgram("systemctl", "");

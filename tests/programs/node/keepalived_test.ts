@@ -1,6 +1,6 @@
 // needs: node namespaces, ip, keepalived, nft
 import assert from "node:assert/strict";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { withLocalLibrary } from "../../support/node/local_scripts.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { sampleScripts } from "../../support/rendered_samples.ts";
@@ -20,7 +20,7 @@ Deno.test("masters share a virtual IP without multicast, next to a group with th
   const stranger = "10.88.0.99";
   const masters = definition.masters.map(({ privateIP }) => privateIP);
   await using network = await makeNodeNetwork([...masters, stranger]);
-  const scripts = await sampleScripts(planCluster(definition));
+  const scripts = await sampleScripts(clusterSpec(definition));
   await using resources = new AsyncDisposableStack();
   const script = await Deno.makeTempFile();
   resources.defer(() => Deno.remove(script));

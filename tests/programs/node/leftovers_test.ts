@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import { bootRenderer } from "../../support/node/local_scripts.ts";
-import { planSample } from "../../support/rendered_samples.ts";
+import { sampleSpec } from "../../support/rendered_samples.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 
 Deno.test("remove_leftovers works on a machine where the old proxy has prevented the installation of containerd", async () => {
@@ -49,15 +49,15 @@ Deno.test("remove_leftovers stops snapshots and autoscaling that the definition 
 Deno.test("the files and secrets that a script lists are no leftovers", async () => {
   const templates = await readTemplates(denoFiles);
   for (const sample of ["minimal", "rocky", "site-with-mirrors", "site-with-proxy"]) {
-    const plan = await planSample(sample);
-    const [nodePlan] = plan.nodes;
-    assert.ok(nodePlan);
+    const spec = await sampleSpec(sample);
+    const [nodeSpec] = spec.nodes;
+    assert.ok(nodeSpec);
     await using master = await ScriptedNode.make();
-    await master.write("/run/script.sh", bootRenderer(plan, templates)(nodePlan, ""));
+    await master.write("/run/script.sh", bootRenderer(spec, templates)(nodeSpec, ""));
     for (
       const file of [
-        ...nodePlan.files,
-        ...nodePlan.secrets.flatMap(({ installAs }) => installAs ?? []),
+        ...nodeSpec.files,
+        ...nodeSpec.secrets.flatMap(({ installAs }) => installAs ?? []),
       ]
     ) {
       if (file.path.startsWith("/etc/")) await master.write(file.path, "# Written by hakube.\n");

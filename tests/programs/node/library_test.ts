@@ -8,10 +8,10 @@ import { type RunCode, RunnableScripts } from "../../../src/assets/scripts/runna
 import { bootLibrary, libraryText } from "../../../src/assets/scripts/library.ts";
 import { withoutLayout } from "../../../src/assets/scripts/shell_functions.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
-import { newWorker } from "../../../src/plan/autoscaling.ts";
-import { getNodePlan } from "../../../src/plan/plan.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { planSample } from "../../support/rendered_samples.ts";
+import { newWorker } from "../../../src/spec/autoscaling.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import { getNodeSpec } from "../../../src/spec/spec.ts";
+import { sampleSpec } from "../../support/rendered_samples.ts";
 import type { ProgramResult } from "../../support/run_program.ts";
 import { makeNodeNamespace, type NodeNamespace } from "../../support/node/node_namespace.ts";
 import { runShellProgram } from "../../support/node/shell_program.ts";
@@ -19,8 +19,8 @@ import { runShellProgram } from "../../support/node/shell_program.ts";
 /** Runs scripts with exactly the files that hakube sends with them. */
 
 const templates = await readTemplates(denoFiles);
-const plan = await planSample("minimal");
-const renderer = scriptRenderer(plan, templates);
+const spec = await sampleSpec("minimal");
+const renderer = scriptRenderer(spec, templates);
 const bundle = "/run/hakube/bundle";
 
 /** @param edits texts to append to files, by their path in the assets */
@@ -28,13 +28,13 @@ function scriptsOf(edits: Readonly<Record<string, string>> = {}): RunnableScript
   const assets = {
     directory: "assets",
     edited: Object.keys(edits),
-    script: (name: string) => Promise.resolve(renderer.bootScript(getNodePlan(plan, name), "key")),
+    script: (name: string) => Promise.resolve(renderer.bootScript(getNodeSpec(spec, name), "key")),
     read: (path: string) => {
       const text = renderer.sharedFiles.get(path.replace("scripts/", "")) + (edits[path] ?? "");
       return Promise.resolve(new TextEncoder().encode(text));
     },
   };
-  return new RunnableScripts(plan, assets, templates, "assets");
+  return new RunnableScripts(spec, assets, templates, "assets");
 }
 
 async function nodeWith({ script, companions }: RunCode, decisions = {}): Promise<NodeNamespace> {
@@ -105,7 +105,7 @@ Deno.test("a boot script runs no step if a secret is missing", async () => {
 });
 
 Deno.test("an operation gets the values and files of another plan as data", async () => {
-  const fewer = planCluster({ ...plan.definition, masters: plan.definition.masters.slice(1) });
+  const fewer = clusterSpec({ ...spec.definition, masters: spec.definition.masters.slice(1) });
   const code = await scriptsOf().operation("load_balancer", "worker0", {}, fewer);
   assert.equal(code.script, (await scriptsOf().boot("worker0")).script);
   await using node = await nodeWith(code);
@@ -118,7 +118,7 @@ Deno.test("an operation gets the values and files of another plan as data", asyn
 
 Deno.test("the functions in user data are those of the library", async () => {
   for (const packageManager of ["apt", "dnf"] as const) {
-    const parts = bootLibrary(plan.definition, { ...newWorker(plan.definition), packageManager })
+    const parts = bootLibrary(spec.definition, { ...newWorker(spec.definition), packageManager })
       .filter((part) => !part.startsWith("services/"));
     const whole = parts.map((part) => libraryText(templates.library, part)).join("");
     // As if the script called all of them.

@@ -1,6 +1,6 @@
 // needs: node namespaces
 import assert from "node:assert/strict";
-import { planSample, sampleScripts } from "../../support/rendered_samples.ts";
+import { sampleScripts, sampleSpec } from "../../support/rendered_samples.ts";
 import { withLocalLibrary } from "../../support/node/local_scripts.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 
@@ -14,7 +14,7 @@ const everything = "/etc/hakube/api-* /etc/systemd/system/hakube-api-*";
 
 Deno.test("the step load-balancer restarts only the service whose file has changed", async () => {
   await using node = await ScriptedNode.make();
-  const script = (await sampleScripts(await planSample("minimal"))).get("worker0") ?? "";
+  const script = (await sampleScripts(await sampleSpec("minimal"))).get("worker0") ?? "";
   await node.write("/run/script.sh", withLocalLibrary(script));
   await node.addProgram("systemctl", systemctl);
   await node.addProgram("nft", "");

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import type { ClusterDefinition, Mirror } from "../../../src/definition/cluster_definition.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { withLocalLibrary } from "../../support/node/local_scripts.ts";
 import { resolvedDefinition, resolvedNode } from "../../support/samples/resolved_definition.ts";
 import { sampleScripts } from "../../support/rendered_samples.ts";
@@ -86,7 +86,7 @@ function sha256(data: string | Uint8Array): string {
 }
 
 async function writeScript(node: NodeNamespace, definition: ClusterDefinition): Promise<void> {
-  const script = (await sampleScripts(planCluster(definition))).get("m0") ?? "";
+  const script = (await sampleScripts(clusterSpec(definition))).get("m0") ?? "";
   await Deno.writeTextFile(`${node.directory}/run/boot.sh`, withLocalLibrary(script));
 }
 

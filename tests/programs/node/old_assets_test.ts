@@ -9,7 +9,7 @@ import {
   ServiceAccountKeyAssets,
 } from "../../../src/assets/rotate_shared_keys.ts";
 import { Rendering } from "../../support/in_process/rendering.ts";
-import { planSample } from "../../support/rendered_samples.ts";
+import { sampleSpec } from "../../support/rendered_samples.ts";
 import { installedSecrets } from "../../support/kubernetes/master_secrets.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 
@@ -26,10 +26,10 @@ Deno.test("a master refuses an old copy of the assets after a key was replaced",
       await using node = await ScriptedNode.make("use_keys");
       const directory = await Deno.makeTempDir();
       try {
-        const plan = await planSample("ha");
-        await new Rendering(denoFiles, directory).render(plan.definition);
+        const spec = await sampleSpec("ha");
+        await new Rendering(denoFiles, directory).render(spec.definition);
         const read = async () => {
-          const files = await installedSecrets(plan, node.plan.node.nodeName, directory);
+          const files = await installedSecrets(spec, node.spec.node.nodeName, directory);
           return files.map(({ path, bytes }) => ({ path, text: new TextDecoder().decode(bytes) }));
         };
         /** Sends these files to the master, which installs them if it accepts them. */
@@ -45,7 +45,7 @@ Deno.test("a master refuses an old copy of the assets after a key was replaced",
         const ports = { files: denoFiles, clock: denoClock, random: denoRandom };
         assert.equal(await install(old), "");
         for (const stage of ["accepted", "used", "only"]) {
-          assert.equal(await new Key({ plan, directory, ports }).advance(), stage);
+          assert.equal(await new Key({ spec, directory, ports }).advance(), stage);
           assert.equal(await install(await read()), "", stage);
         }
         assert.match(await install(old), refusal);

@@ -6,9 +6,9 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { denoRandom } from "../../../src/adapters/deno_random.ts";
 import { CAAssets } from "../../../src/assets/rotate_cas.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
-import { getNodePlan } from "../../../src/plan/plan.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
+import { getNodeSpec } from "../../../src/spec/spec.ts";
 import { operationRenderer } from "../../support/node/local_scripts.ts";
 import { Rendering } from "../../support/in_process/rendering.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
@@ -21,8 +21,8 @@ const lastingOneSecond = { certificateValidityPeriod: "1s" };
 /** A master's kubeadm document with changes to its ClusterConfiguration. */
 function initDocument(clusterConfiguration: Record<string, string> = {}): string {
   const { kubeadm } = resolvedDefinition();
-  const plan = planCluster(resolvedDefinition({ kubeadm: { ...kubeadm, clusterConfiguration } }));
-  const file = getNodePlan(plan, "m0").files.find(({ path }) => path === nodePaths.kubeadmInit);
+  const spec = clusterSpec(resolvedDefinition({ kubeadm: { ...kubeadm, clusterConfiguration } }));
+  const file = getNodeSpec(spec, "m0").files.find(({ path }) => path === nodePaths.kubeadmInit);
   assert.ok(file);
   return file.content;
 }
@@ -40,13 +40,13 @@ async function write(node: NodeNamespace, path: string, bytes: Uint8Array | stri
 /** A master whose certificates have all expired: those made by kubeadm, and the kubelet's. */
 async function masterWithExpiredCertificates(): Promise<NodeNamespace> {
   const node = await makeNodeNamespace();
-  const plan = planCluster(resolvedDefinition());
+  const spec = clusterSpec(resolvedDefinition());
   const assets = join(node.directory, "assets");
   await Object.assign(new Rendering(denoFiles, assets), { clock: denoClock }).render();
   await installAssets(node);
-  const script = operationRenderer(plan, await readTemplates(denoFiles))(
+  const script = operationRenderer(spec, await readTemplates(denoFiles))(
     "renew",
-    getNodePlan(plan, "m0"),
+    getNodeSpec(spec, "m0"),
   );
   await write(node, "/run/script.sh", script);
   await write(node, "/run/short.yaml", initDocument(lastingOneSecond));
@@ -70,9 +70,9 @@ async function masterWithExpiredCertificates(): Promise<NodeNamespace> {
 
 /** Installs the current assets, like the step before. */
 async function installAssets(node: NodeNamespace): Promise<void> {
-  const plan = planCluster(resolvedDefinition());
+  const spec = clusterSpec(resolvedDefinition());
   for (
-    const { path, bytes, mode } of await installedSecrets(plan, "m0", `${node.directory}/assets`)
+    const { path, bytes, mode } of await installedSecrets(spec, "m0", `${node.directory}/assets`)
   ) {
     await write(node, path, bytes, mode);
   }
@@ -94,8 +94,8 @@ Deno.test("renew replaces the CA in stages, and clients that only know the old o
   };
   const results: Record<string, unknown[]> = {};
   const ports = { files: denoFiles, clock: denoClock, random: denoRandom };
-  const plan = planCluster(resolvedDefinition());
-  const cas = new CAAssets({ plan, directory: `${node.directory}/assets`, ports });
+  const spec = clusterSpec(resolvedDefinition());
+  const cas = new CAAssets({ spec, directory: `${node.directory}/assets`, ports });
   for (const stage of ["accepted", "used", "only"]) {
     assert.equal(await cas.advance(), stage);
     await installAssets(node);

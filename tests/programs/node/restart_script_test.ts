@@ -1,6 +1,6 @@
 // needs: node namespaces, systemctl
 import assert from "node:assert/strict";
-import type { OperationName } from "../../../src/plan/operations.ts";
+import type { OperationName } from "../../../src/spec/scripts.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 
 const manifest = "/etc/kubernetes/manifests/kube-scheduler.yaml";
@@ -60,7 +60,7 @@ Deno.test("the new pod does not find the stopped container, which the kubelet wo
   // Users' pods can have containers with the same name.
   assert.deepEqual((await master.node.shell("cat /run/filter")).stdout.trim().split(","), [
     'labels."io.kubernetes.pod.namespace"=="kube-system"',
-    `labels."io.kubernetes.pod.name"=="kube-scheduler-${master.plan.node.nodeName}"`,
+    `labels."io.kubernetes.pod.name"=="kube-scheduler-${master.spec.node.nodeName}"`,
     'labels."io.kubernetes.container.name"=="kube-scheduler"',
   ]);
 });

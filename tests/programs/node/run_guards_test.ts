@@ -38,7 +38,7 @@ Deno.test("a step that fails is recorded as failed, and ends the run", async () 
     await using node = await ScriptedNode.make("remove_member");
     await node.writeDecisions({
       format: "2",
-      node: node.plan.node.nodeName,
+      node: node.spec.node.nodeName,
       phase: "remove_member",
     });
     await node.change("remove_member_steps", "{", `{ ${step}; hook two 10 is_master; return;`);

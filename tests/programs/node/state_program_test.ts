@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readStateScript } from "../../../src/assets/templates.ts";
 import { openStateSession } from "../../../src/cluster/facts/state_protocol.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { observeMembers } from "../../support/kubernetes/observe_members.ts";
 import { processConnection } from "../../support/node/process_connection.ts";
@@ -14,7 +14,7 @@ const withoutNetwork = ["unshare", "--net"];
 
 Deno.test("observeNodes() returns quickly if no part of a cluster is running", async () => {
   const start = performance.now();
-  const seen = await observeMembers(planCluster(resolvedDefinition()), [
+  const seen = await observeMembers(clusterSpec(resolvedDefinition()), [
     processConnection(withoutNetwork),
   ]);
   assert.deepEqual([...seen.failures], []);

@@ -4,7 +4,7 @@ import { ScriptedNode } from "../../support/node/scripted_node.ts";
 
 Deno.test("kubelet_is_current fails for a new kubelet that started with the old settings after a reboot", async () => {
   await using worker = await ScriptedNode.make("upgrade_node", "worker");
-  const { nodeName } = worker.plan.node;
+  const { nodeName } = worker.spec.node;
   const version = (await worker.call("eval", "echo $kubernetes_version")).stdout.trim();
   await worker.addProgram("systemctl", "");
   await worker.addProgram("kubelet", "");

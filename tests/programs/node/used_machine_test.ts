@@ -98,7 +98,7 @@ int gettimeofday(struct time *now, void *zone) {
 
 Deno.test("kubeadm tells the kubelet the node's name, whatever the hostname is", async (t) => {
   await using node = await ScriptedNode.make();
-  const { nodeName } = node.plan.node;
+  const { nodeName } = node.spec.node;
   await node.addProgram("systemctl", "");
   await node.addProgram("kubelet", "");
   await node.call("control_plane_files", "write");

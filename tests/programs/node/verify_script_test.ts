@@ -84,7 +84,7 @@ Deno.test("verify changes nothing if it does not get the lock", async () => {
   await using node = await ScriptedNode.make("verify");
   await node.addProgram("etcdctl", 'case "$*" in *lock*) exit 1 ;; esac');
   await node.addProgram("kubectl", "touch /run/called");
-  const [{ node: { nodeName } }] = [node.plan];
+  const [{ node: { nodeName } }] = [node.spec];
   await node.writeDecisions({ format: "2", runId: "r1", phase: "verify", node: nodeName });
   const { code, stderr } = await node.call("run");
   assert.equal(code, 1, stderr);

@@ -1,6 +1,6 @@
 // needs: node namespaces, sshd, ssh, openssl
 import assert from "node:assert/strict";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
 import { idleCommands } from "../../lab/bench/idle_commands.ts";
 import { pretendInstalled } from "../../lab/bench/idle_site.ts";
 import { InstallSite } from "../../support/ssh/install_site.ts";

@@ -10,16 +10,16 @@ import {
 } from "../../../src/assets/scripts/library.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import { mapLimit } from "../../../src/concurrency.ts";
-import type { ClusterPlan } from "../../../src/plan/plan.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import type { ClusterSpec } from "../../../src/spec/spec.ts";
 import { libraryDirectory } from "../../support/node/local_scripts.ts";
 import { otherDefinitions } from "../../support/samples/other_definitions.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import {
-  planSample,
   sampleNames,
   sampleScripts,
   samplesDirectory,
+  sampleSpec,
 } from "../../support/rendered_samples.ts";
 import { scriptShape } from "./script_shape.ts";
 import { runShellProgram } from "../../support/node/shell_program.ts";
@@ -46,12 +46,12 @@ async function lint(paths: readonly string[]): Promise<void> {
   });
 }
 
-/** Checks every script of a plan with bash and shellcheck. */
-async function lintScripts(plan: ClusterPlan): Promise<void> {
+/** Checks every script of a spec with bash and shellcheck. */
+async function lintScripts(spec: ClusterSpec): Promise<void> {
   const directory = await Deno.makeTempDir();
   try {
-    const scripts = [...await sampleScripts(plan)];
-    const values = scriptRenderer(plan, templates).sharedFiles.get(operationValuesFile);
+    const scripts = [...await sampleScripts(spec)];
+    const values = scriptRenderer(spec, templates).sharedFiles.get(operationValuesFile);
     scripts.push(["operations", values ?? ""]);
     const paths = await Promise.all(scripts.map(async ([nodeName, text]) => {
       const path = `${directory}/${nodeName}.sh`;
@@ -87,7 +87,7 @@ Deno.test("scripts stop and restart the kubelet only with kubelet_service", () =
 
 Deno.test("bash and shellcheck accept every script of every sample", async (t) => {
   for (const sample of await sampleNames()) {
-    await t.step(sample, async () => await lintScripts(await planSample(sample)));
+    await t.step(sample, async () => await lintScripts(await sampleSpec(sample)));
   }
 });
 
@@ -95,7 +95,7 @@ Deno.test("bash and shellcheck accept the scripts of other definitions", async (
   for (const [name, overrides] of Object.entries(otherDefinitions)) {
     const { masters, workers, ...rest } = resolvedDefinition(overrides);
     const small = { ...rest, masters: masters.slice(0, 1), workers: workers.slice(0, 1) };
-    await t.step(name, async () => await lintScripts(planCluster(small)));
+    await t.step(name, async () => await lintScripts(clusterSpec(small)));
   }
 });
 

@@ -1,10 +1,10 @@
 import { dirname } from "node:path";
 import { gzipSync } from "node:zlib";
+import { flannel } from "../../../src/spec/network/flannel.ts";
+import { findRelease } from "../../../src/spec/release_catalog.ts";
 import { zstdCompressSync } from "../../support/zstd.ts";
 import { repositoryRoot } from "../../../scripts/repository_files.ts";
 import { sha256 as sha256Of } from "../../../src/assets/digest.ts";
-import { flannel } from "../../../src/plan/network/flannel.ts";
-import { findRelease } from "../../../src/plan/release_catalog.ts";
 import { outputOf, runProgram } from "../../support/run_program.ts";
 
 const packageSum = sha256Of("package");

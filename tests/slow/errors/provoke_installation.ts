@@ -3,7 +3,7 @@ import {
   type BootstrapInput,
   planBootstrap,
 } from "../../../src/operations/install/plan_bootstrap.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { nodeGreeting } from "../../support/samples/node_greeting.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { byCall, type Provocation } from "../../support/in_process/provocation.ts";
@@ -52,7 +52,7 @@ export const installationErrors: readonly Provocation[] = [
   ),
   byCall("another address of the API than the nodes use", () => {
     const settings = { masterLoadBalancerAddress: "10.88.0.10:6443" };
-    assertSameAddress({ settings }, planCluster(resolvedDefinition()));
+    assertSameAddress({ settings }, clusterSpec(resolvedDefinition()));
   }),
   byCall("nodes with other versions than the definition", () =>
     planBootstrap(bootstrapInput({

@@ -1,5 +1,5 @@
 import { writeRecoveredAssets } from "../../../src/features/recover/write_assets.ts";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
 import { offlinePorts } from "../../support/fakes/cli_context.ts";
 import { KeysOnNodes } from "../../support/fakes/keys_on_nodes.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
@@ -58,7 +58,7 @@ export const lostAssetsErrors: readonly Provocation[] = [
     ["install"],
   ),
   byCall("someone imports the assets while the plan is shown", async () => {
-    const { plan, files } = await SimulatedCluster.install();
+    const { plan: spec, files } = await SimulatedCluster.install();
     const record = {
       clusterName: "lab",
       clusterId: "",
@@ -67,7 +67,7 @@ export const lostAssetsErrors: readonly Provocation[] = [
       initialisedBy: "",
     };
     const before = { manifest: undefined, cluster: undefined };
-    const recovered = { plan, record, before, files: new Map(), lostCAs: {} };
+    const recovered = { spec, record, before, files: new Map(), lostCAs: {} };
     await writeRecoveredAssets(recovered, "/site/assets", offlinePorts(files));
   }),
 ];

@@ -1,5 +1,6 @@
 import type { Work } from "../../../src/cluster/rules/rule.ts";
 import { findBlocking, refusalOf } from "../../../src/cluster/rules/rules.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { newVersions, versionsOf } from "../../support/samples/installed_versions.ts";
 import { observedMasters } from "../../support/samples/observed_masters.ts";
 import { definitionPath as cluster, installedSite } from "../../support/fakes/installed_site.ts";
@@ -23,7 +24,6 @@ import { assertNothingIsLost } from "../../../src/operations/settings/check_sett
 import { assertManifestsCanChange } from "../../../src/operations/upgrade/check_edits.ts";
 import { versionViolations } from "../../../src/operations/upgrade/plan_upgrade.ts";
 import { stillRunningError } from "../../../src/operations/virtual_ip.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { guardedMembers } from "../../support/fakes/guard_table.ts";
 import { networkInEffect } from "../../support/samples/network_in_effect.ts";
 import { nodeGreeting } from "../../support/samples/node_greeting.ts";
@@ -201,25 +201,25 @@ const lostSettings: readonly Provocation[] = [
   byCall(
     "apply that would remove settings",
     () =>
-      assertNothingIsLost({ plan: planCluster(definition) }, {
+      assertNothingIsLost({ spec: clusterSpec(definition) }, {
         differences: [unwanted("kubelet", "maxPods=250", " in the ConfigMap kubelet-config", true)],
       }),
   ),
   byCall(
     "apply that cannot read the settings",
     () =>
-      assertNothingIsLost({ plan: planCluster(definition) }, {
+      assertNothingIsLost({ spec: clusterSpec(definition) }, {
         differences: [
           unchecked("kubeadm upgrade diff failed, so its manifests are not fully compared", "m1"),
         ],
       }),
   ),
   byCall("upgrade that would remove a flag", () => {
-    const plan = planCluster(definition);
-    const answer = inEffectAnswer("m2", { installed: plan, script: "" });
+    const spec = clusterSpec(definition);
+    const answer = inEffectAnswer("m2", { installed: spec, script: "" });
     const manifests = "-    - --oidc-issuer-url=https://login.example";
     assertManifestsCanChange(
-      plan,
+      spec,
       new Map([["m2", parseNodeInEffect({ ...answer, manifests })]]),
       [],
     );
@@ -228,15 +228,15 @@ const lostSettings: readonly Provocation[] = [
 
 /** Tries work on all nodes of a healthy cluster, in whose answers a text is replaced. */
 function attempt(kind: Work["kind"], from: string | RegExp, to: string, others?: string[]): void {
-  const plan = planCluster(definition);
+  const spec = clusterSpec(definition);
   const replace = (_: string, value: unknown): unknown =>
     typeof value === "string" ? value.replace(from, to) : value;
-  const seen = observedMasters(plan, (answer) => JSON.parse(JSON.stringify(answer, replace)));
-  const nodes = plan.nodes.map(({ node }) => node.nodeName);
+  const seen = observedMasters(spec, (answer) => JSON.parse(JSON.stringify(answer, replace)));
+  const nodes = spec.nodes.map(({ node }) => node.nodeName);
   const work = { kind, nodes, objections: others ?? [] };
   throw refusalOf(
     work,
-    findBlocking(seen, { plan, now: new Date("2026-11-28T00:00:00Z") }, work),
+    findBlocking(seen, { spec, now: new Date("2026-11-28T00:00:00Z") }, work),
     seen,
     definition.clusterName,
   );
@@ -298,8 +298,8 @@ export const operationErrors: readonly Provocation[] = [
   }),
   byCall("a new master with other files for API servers", () => {
     const apiServerFiles = [{ flag: "audit-policy-file", reference: "./audit.yaml", text: "\n" }];
-    const settings = clusterSettings(planCluster({ ...definition, apiServerFiles }));
-    assertSameApiServerFiles({ settings }, planCluster(definition));
+    const settings = clusterSettings(clusterSpec({ ...definition, apiServerFiles }));
+    assertSameApiServerFiles({ settings }, clusterSpec(definition));
   }),
   byCommand("drill with one master", ["drill", cluster], async () => ({
     files: await installedSite({ overrides: one }),

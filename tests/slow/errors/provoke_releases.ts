@@ -1,7 +1,7 @@
 import { assertNoUpdate, assertScriptsCanRun } from "../../../src/earlier/clusters.ts";
 import { assertSeparateSigningCA } from "../../../src/operations/rotate/rotate_ca.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { assertNoNewerMaster } from "../../../src/runs/newer_nodes.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { firstReleaseAnswer } from "../../support/samples/first_release.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { byCall, type Provocation } from "../../support/in_process/provocation.ts";
@@ -11,7 +11,7 @@ const definition = resolvedDefinition();
 /** Assets and clusters of other releases of hakube. */
 export const releaseErrors: readonly Provocation[] = [
   byCall("boot scripts of the first release", () =>
-    assertScriptsCanRun(planCluster(definition), {
+    assertScriptsCanRun(clusterSpec(definition), {
       directory: "assets",
       script: () => Promise.resolve('[ "$(decision format)" = 1 ]'),
     })),

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { validDefinition } from "../../support/fakes/valid_definition.ts";
 import { fc } from "../../support/property/fast_check.ts";
-import { parsePlan, renderScripts } from "../../support/property/rendered_definition.ts";
+import { parseSpec, renderScripts } from "../../support/property/rendered_definition.ts";
 import { validDefinitions } from "../../support/property/valid_definitions.ts";
 import { fuzz } from "../../support/property/fuzz.ts";
 import { anyText, mutated } from "./mutations.ts";
@@ -16,7 +16,7 @@ const completeDefinition = JSON.stringify(validDefinition(), null, 2);
 
 /** Does the same as `hakube render` up to the scripts. */
 async function renderText(text: string): Promise<Map<string, string> | undefined> {
-  return await readSafely(() => renderScripts(parsePlan(text)));
+  return await readSafely(() => renderScripts(parseSpec(text)));
 }
 
 Deno.test("a modified definition renders or is rejected with its problems", async () => {

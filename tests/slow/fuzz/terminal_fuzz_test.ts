@@ -18,12 +18,12 @@ import { describeReset } from "../../../src/operations/reset/reset.ts";
 import { describeUpgrade } from "../../../src/operations/upgrade/describe_upgrade.ts";
 import { planUpgrade } from "../../../src/operations/upgrade/plan_upgrade.ts";
 import { VerifyFindings } from "../../../src/operations/verify/verify_report.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { readCADigests } from "../../../src/runs/connect_nodes.ts";
 import { NodeLog } from "../../../src/runs/follow_run.ts";
 import { skippedOutcome } from "../../../src/runs/node_outcome.ts";
 import type { ProgressEvent } from "../../../src/runs/run_events.ts";
 import { safeLines, type SafeText } from "../../../src/safe_text.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { definitionPath, installedSiteOf } from "../../support/fakes/installed_site.ts";
 import { ProgramFiles, runInProcess } from "../../support/fakes/cli_context.ts";
 import { drilled } from "../../support/samples/drilled.ts";
@@ -147,8 +147,8 @@ Deno.test("the progress views show only printable text of a node", async () => {
   }));
 });
 
-const plan = planCluster(resolvedDefinition());
-const definition = plan.definition;
+const spec = clusterSpec(resolvedDefinition());
+const definition = spec.definition;
 
 /** The plans and reports that show words of nodes. */
 const texts: Readonly<Record<string, (words: string) => SafeText>> = {
@@ -168,7 +168,7 @@ const texts: Readonly<Record<string, (words: string) => SafeText>> = {
     return safeLines(describeUpgrade(planUpgrade(state, newVersions, 1)));
   },
   status: (words) => {
-    const observations = observedMasters(plan, (answer, name) =>
+    const observations = observedMasters(spec, (answer, name) =>
       name === "m2" ? undefined : {
         ...answer,
         etcd: {
@@ -186,7 +186,7 @@ const texts: Readonly<Record<string, (words: string) => SafeText>> = {
           ),
         },
       }, new ConnectionError("lost", words, [words]));
-    return statusText(checkCluster(observations, { plan, now: new Date("2026-11-28T00:00:00Z") }));
+    return statusText(checkCluster(observations, { spec, now: new Date("2026-11-28T00:00:00Z") }));
   },
   verify: (words) => {
     const findings = new VerifyFindings();
@@ -316,7 +316,7 @@ Deno.test("no command prints control characters of an attacker who has root on a
       );
       const replaces = () => (ports.random.bytes(1)[0] ?? 0) < replacements;
       const pem = certificate.toString("pem");
-      const ssh = hostileSsh({ plan, words, replaces, start, caSha256, pem });
+      const ssh = hostileSsh({ spec, words, replaces, start, caSha256, pem });
       const args = [...command, "--file", definitionPath, ...(json ? ["--json"] : [])];
       const { stdout, stderr } = await runInProcess(args, { files: copyOf(site), ssh });
       // The text of a log or script is what the node says.

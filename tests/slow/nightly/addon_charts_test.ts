@@ -2,7 +2,7 @@
 // needs: kube-controller-manager, kubeadm, kubectl, micromamba
 import assert from "node:assert/strict";
 import type { JsonObject } from "../../../src/definition/cluster_definition.ts";
-import { toYaml } from "../../../src/plan/yaml_documents.ts";
+import { toYaml } from "../../../src/spec/yaml_documents.ts";
 import { AddonSite, chart, claim, configMap, manifest, object, workload } from "./addon_site.ts";
 
 /** The scenarios `addons` and `addon-moves` in the lab have the cases that need running pods. */

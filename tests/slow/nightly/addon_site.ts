@@ -17,8 +17,8 @@ import {
   decideAddons,
 } from "../../../src/operations/addons/addons.ts";
 import { toInputs } from "../../../src/operations/planned_scripts.ts";
-import { toYaml } from "../../../src/plan/yaml_documents.ts";
 import { packBundle } from "../../../src/runs/bundle.ts";
+import { toYaml } from "../../../src/spec/yaml_documents.ts";
 import { resolvedAddon } from "../../support/samples/resolved_definition.ts";
 import { ApiSite } from "../../support/kubernetes/api_site.ts";
 import { condaHelm } from "../../support/kubernetes/conda_helm.ts";
@@ -51,7 +51,7 @@ export class AddonSite implements AsyncDisposable {
   helm: 3 | 4 = 4;
 
   private constructor(readonly api: ApiSite, readonly script: string) {
-    this.definition = api.site.plan.definition;
+    this.definition = api.site.spec.definition;
   }
 
   static async start(): Promise<AddonSite> {

@@ -8,7 +8,7 @@ const old = "10.9.9.9:6443";
 
 Deno.test("a running master and its cluster get a new address of the API", async () => {
   await using api = await ApiSite.start("api_address", "apply_settings");
-  const { masterLoadBalancerAddress } = api.site.plan.definition;
+  const { masterLoadBalancerAddress } = api.site.spec.definition;
   const [address, { host }] = [
     formatEndpoint(masterLoadBalancerAddress),
     masterLoadBalancerAddress,

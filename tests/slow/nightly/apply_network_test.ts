@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { compareNetwork } from "../../../src/cluster/compare/compare_network.ts";
 import { parseNetworkInEffect } from "../../../src/cluster/facts/network_in_effect.ts";
 import type { ClusterDefinition, PodNetwork } from "../../../src/definition/cluster_definition.ts";
-import { networkFiles, networkRevision } from "../../../src/plan/network/network_files.ts";
-import { findNetworkProvider } from "../../../src/plan/network/network_providers.ts";
+import { networkFiles, networkRevision } from "../../../src/spec/network/network_files.ts";
+import { findNetworkProvider } from "../../../src/spec/network/network_providers.ts";
 import { until } from "../../support/until.ts";
 import { ApiSite } from "../../support/kubernetes/api_site.ts";
 import { flannelManifest } from "../../support/kubernetes/network_manifests.ts";
@@ -20,7 +20,7 @@ class Site {
   constructor(readonly api: ApiSite) {}
 
   definition(podNetwork?: PodNetwork): ClusterDefinition {
-    return { ...this.api.site.plan.definition, podNetwork };
+    return { ...this.api.site.spec.definition, podNetwork };
   }
 
   async write(path: string, text: string): Promise<void> {

@@ -2,15 +2,15 @@ import assert from "node:assert/strict";
 import { sha256 } from "../../../src/assets/digest.ts";
 import { addonDigest } from "../../../src/assets/scripts/addon_files.ts";
 import { exitCodes } from "../../../src/errors.ts";
-import { addonSecrets } from "../../../src/plan/addons/addon_secrets.ts";
+import { checkIds } from "../../../src/preflight/preflight_checks.ts";
+import { addonSecrets } from "../../../src/spec/addons/addon_secrets.ts";
 import {
   networkRevision,
   networkSettings,
   revisionLabel,
   settingsConfigMap,
-} from "../../../src/plan/network/network_files.ts";
-import { findNetworkProvider } from "../../../src/plan/network/network_providers.ts";
-import { checkIds } from "../../../src/preflight/preflight_checks.ts";
+} from "../../../src/spec/network/network_files.ts";
+import { findNetworkProvider } from "../../../src/spec/network/network_providers.ts";
 import { definitionPath, writeSiteFile } from "../../support/fakes/installed_site.ts";
 import {
   entryFor,

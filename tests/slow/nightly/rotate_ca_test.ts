@@ -17,8 +17,8 @@ const connectOldPod = ({ site }: ApiSite) =>
 
 /** Installs the current assets on the master, and restarts its programs, like `hakube rotate ca`. */
 async function applyAssets(api: ApiSite, expectSuccess: (commands: string) => Promise<string>) {
-  const { plan, directory, member } = api.site;
-  for (const file of await installedSecrets(plan, "m0", `${directory}/assets`)) {
+  const { spec, directory, member } = api.site;
+  for (const file of await installedSecrets(spec, "m0", `${directory}/assets`)) {
     await member.addFile(file.path, file.bytes, file.mode);
   }
   const renew = "bash /run/renew.sh";
@@ -65,9 +65,9 @@ Deno.test("the CAs of a running master are replaced, and the old ones are refuse
     for (const command of commands) results.push((await api.shell(command)).code === 0);
     return results;
   };
-  const { plan, directory } = api.site;
+  const { spec, directory } = api.site;
   const ports = { files: denoFiles, clock: denoClock, random: denoRandom };
-  const cas = new CAAssets({ plan, directory: `${directory}/assets`, ports });
+  const cas = new CAAssets({ spec, directory: `${directory}/assets`, ports });
   for (const stage of ["accepted", "used", "only"]) {
     assert.equal(await cas.advance(), stage);
     await applyAssets(api, expectSuccess);

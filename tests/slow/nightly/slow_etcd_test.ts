@@ -31,9 +31,9 @@ async function keepWriting({ member }: Master): Promise<void> {
   );
 }
 
-async function status({ all, plan }: Masters): Promise<ClusterStatus> {
-  const seen = await observeMembers(plan, all.map(({ member }) => member.connection()));
-  return checkCluster(seen, { plan, now: new Date() });
+async function status({ all, spec }: Masters): Promise<ClusterStatus> {
+  const seen = await observeMembers(spec, all.map(({ member }) => member.connection()));
+  return checkCluster(seen, { spec, now: new Date() });
 }
 
 Deno.test("hakube does not give up on an etcd that is slow or hangs", async (t) => {

@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { allNodes } from "../../../src/definition/cluster_definition.ts";
 import { valueAt } from "../../../src/definition/json_path.ts";
 import { DefinitionError } from "../../../src/errors.ts";
-import { initDocuments, joinDocuments } from "../../../src/plan/kubeadm_documents.ts";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
-import type { ClusterPlan } from "../../../src/plan/plan.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import { initDocuments, joinDocuments } from "../../../src/spec/kubeadm_documents.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
+import type { ClusterSpec } from "../../../src/spec/spec.ts";
 import { fc } from "../../support/property/fast_check.ts";
 import {
   checkText,
-  createPlan,
+  createSpec,
   renderScripts,
 } from "../../support/property/rendered_definition.ts";
 
@@ -160,7 +160,7 @@ function assertControlPlane(document: unknown): void {
   assert.ok(!valueAt(document, ["proxy", "disabled"]));
 }
 
-function assertNodes({ definition, release }: ClusterPlan): void {
+function assertNodes({ definition, release }: ClusterSpec): void {
   for (const node of allNodes(definition)) {
     const isMaster = node.role === "master";
     const [join] = joinDocuments(definition, release, node);
@@ -198,13 +198,13 @@ Deno.test("settings below kubeadm are refused, or all protections are in the res
     const checked = checkedOrRefused(kubeadm);
     if (checked === undefined) return;
     accepted++;
-    const plan = planCluster(checked.definition);
-    const [master] = plan.definition.masters;
+    const spec = clusterSpec(checked.definition);
+    const [master] = spec.definition.masters;
     assert.ok(master !== undefined);
-    const [, document] = initDocuments(plan.definition, plan.release, master);
+    const [, document] = initDocuments(spec.definition, spec.release, master);
     assertFiles(document, checked.warnings.some(({ message }) => /own audit policy/.test(message)));
     assertControlPlane(document);
-    assertNodes(plan);
+    assertNodes(spec);
   });
   fc.assert(property, { numRuns });
   assert.ok(accepted > numRuns / 5 && accepted < numRuns * 0.8, `${accepted} were accepted`);
@@ -230,7 +230,7 @@ Deno.test("empty keys below kubeadm change no script", () => {
   ];
   for (const packageManager of ["apt", "dnf"]) {
     const scripts = (kubeadm: unknown) =>
-      renderScripts(createPlan({ ...cluster, packageManager, kubeadm }));
+      renderScripts(createSpec({ ...cluster, packageManager, kubeadm }));
     for (const kubeadm of variants) assert.deepEqual(scripts(kubeadm), scripts(undefined));
   }
 });

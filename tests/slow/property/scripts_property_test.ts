@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import type { NodePlan } from "../../../src/plan/plan.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import type { NodeSpec } from "../../../src/spec/spec.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { parseScriptFiles, type ScriptFiles } from "../../support/property/bash.ts";
 import { fc } from "../../support/property/fast_check.ts";
 import { hostileText } from "../../support/property/hostile_texts.ts";
-import { createPlan, renderScripts } from "../../support/property/rendered_definition.ts";
+import { createSpec, renderScripts } from "../../support/property/rendered_definition.ts";
 import {
   validDefinitions,
   type WrittenDefinition,
@@ -20,16 +20,16 @@ function reverseKeys(value: unknown): unknown {
 }
 
 /** The files that a boot script lists. */
-function plannedFiles({ files }: NodePlan): ScriptFiles {
+function plannedFiles({ files }: NodeSpec): ScriptFiles {
   return Object.fromEntries(files.map(({ path, mode, content }) => [path, { mode, content }]));
 }
 
 Deno.test("a valid definition always renders the same bytes, independent of the order of its keys", () => {
   fc.assert(
     fc.property(validDefinitions, (written) => {
-      const scripts = [...renderScripts(createPlan(written))];
-      const again = renderScripts(createPlan(written));
-      const reordered = renderScripts(createPlan(reverseKeys(written) as WrittenDefinition));
+      const scripts = [...renderScripts(createSpec(written))];
+      const again = renderScripts(createSpec(written));
+      const reordered = renderScripts(createSpec(reverseKeys(written) as WrittenDefinition));
       for (const [nodeName, script] of scripts) {
         assert.equal(again.get(nodeName), script);
         assert.equal(reordered.get(nodeName), script);
@@ -41,10 +41,10 @@ Deno.test("a valid definition always renders the same bytes, independent of the 
 
 Deno.test("scripts of any valid definition are valid bash, and write exactly the planned files", async () => {
   const property = fc.asyncProperty(validDefinitions, async (written) => {
-    const plan = createPlan(written);
-    const scripts = renderScripts(plan);
-    const worker = plan.nodes.find(({ node }) => node.role === "worker");
-    for (const node of [plan.nodes[0], worker]) {
+    const spec = createSpec(written);
+    const scripts = renderScripts(spec);
+    const worker = spec.nodes.find(({ node }) => node.role === "worker");
+    for (const node of [spec.nodes[0], worker]) {
       if (node === undefined) continue;
       const script = scripts.get(node.node.nodeName) ?? "";
       assert.deepEqual(await parseScriptFiles(script), plannedFiles(node));
@@ -54,16 +54,16 @@ Deno.test("scripts of any valid definition are valid bash, and write exactly the
 });
 
 Deno.test("a boot script writes planned files unchanged, whatever they contain", async () => {
-  const plan = planCluster(resolvedDefinition());
+  const spec = clusterSpec(resolvedDefinition());
   const contents = fc.array(hostileText, { minLength: 5, maxLength: 5 });
   const property = fc.asyncProperty(contents, async (texts) => {
-    const nodes = plan.nodes.slice(0, 1).map((node) => ({
+    const nodes = spec.nodes.slice(0, 1).map((node) => ({
       ...node,
       files: node.files.map((file, index) => ({ ...file, content: `${texts[index % 5]}\n` })),
     }));
     const [node] = nodes;
     assert.ok(node !== undefined);
-    const script = renderScripts({ ...plan, nodes }).get(node.node.nodeName) ?? "";
+    const script = renderScripts({ ...spec, nodes }).get(node.node.nodeName) ?? "";
     assert.deepEqual(await parseScriptFiles(script), plannedFiles(node));
   });
   await fc.assert(property, { numRuns: 50 });
@@ -72,7 +72,7 @@ Deno.test("a boot script writes planned files unchanged, whatever they contain",
 Deno.test("kubeadm installs kube-proxy unless the definition says otherwise", () => {
   const installsKubeProxy = (kubeadm: object) => {
     const definition = { masters: ["192.0.2.1"], hooks: { networkProvider: "none" }, kubeadm };
-    const [script = ""] = renderScripts(createPlan(definition)).values();
+    const [script = ""] = renderScripts(createSpec(definition)).values();
     return /^uses_kube_proxy=yes$/m.test(script);
   };
   assert.ok(installsKubeProxy({}));

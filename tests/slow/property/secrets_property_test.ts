@@ -6,7 +6,7 @@ import { scriptRenderer } from "../../../src/assets/render_script.ts";
 import { FixedClock } from "../../support/fakes/fixed_clock.ts";
 import { MemoryFiles } from "../../support/fakes/memory_files.ts";
 import { fc } from "../../support/property/fast_check.ts";
-import { createPlan, templates } from "../../support/property/rendered_definition.ts";
+import { createSpec, templates } from "../../support/property/rendered_definition.ts";
 import {
   validDefinitions,
   type WrittenDefinition,
@@ -20,11 +20,11 @@ const random = {
 };
 
 async function renderedFiles(written: WrittenDefinition): Promise<MemoryFiles> {
-  const plan = createPlan(written);
+  const spec = createSpec(written);
   const files = new MemoryFiles();
   await renderAssets(
-    plan,
-    scriptRenderer(plan, templates),
+    spec,
+    scriptRenderer(spec, templates),
     "/assets",
     { files, clock: new FixedClock(), random },
     {

@@ -4,7 +4,7 @@ import { Buffer } from "node:buffer";
 import { sha256 } from "../../../src/assets/digest.ts";
 import { splitCertificates } from "../../../src/assets/pki/certificate_details.ts";
 import { AssetsError, exitCodes } from "../../../src/errors.ts";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
 import { secretFile } from "../../support/in_process/provocation.ts";
 import { damage, damagedStates } from "../../support/fakes/damaged_states.ts";
 import { KeysOnNodes } from "../../support/fakes/keys_on_nodes.ts";

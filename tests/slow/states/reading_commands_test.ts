@@ -90,7 +90,7 @@ function cloneOfOtherUser(original: MemoryFiles): MemoryFiles {
 
 async function firstRelease(): Promise<SimulatedCluster> {
   await using site = await Site.of("950bc4c");
-  const { plan: { nodes } } = await site.load();
+  const { spec: { nodes } } = await site.load();
   const reports = Object.fromEntries(nodes.map(({ node }) => [node.nodeName, {}]));
   return await SimulatedCluster.resume(await site.inMemory(), reports);
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { WorkTrees } from "../../../src/git/work_trees.ts";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
 import { secretFile } from "../../support/in_process/provocation.ts";
 import { adoptableCluster } from "../../support/fakes/adoptable_cluster.ts";
 import { allCommands } from "../../support/in_process/all_commands.ts";

@@ -1,4 +1,5 @@
 import { clusterSettings } from "../../../src/assets/cluster_settings.ts";
+import type { ClusterSpec } from "../../../src/spec/spec.ts";
 import { certificateEnding } from "../samples/node_certificate.ts";
 import {
   controlPlaneManifests,
@@ -6,7 +7,6 @@ import {
   healthyNetworkPods,
 } from "../samples/observed_masters.ts";
 import type { Damage, SimulatedCluster } from "./simulated_cluster.ts";
-import type { ClusterPlan } from "../../../src/plan/plan.ts";
 import { appending, lineOf, nodeJson } from "../samples/api_lists.ts";
 
 /** The rows of the table in `tests/slow/states/damaged_states_test.ts`. `damaged_columns.ts` has the columns. */
@@ -41,8 +41,8 @@ export interface DamagedState {
 type RuleRequest = "network_pods";
 
 /** What a healthy cluster answers to them. */
-export function answersToRules(plan: ClusterPlan): Record<RuleRequest, Record<string, string>> {
-  return { network_pods: healthyNetworkPods(plan) };
+export function answersToRules(spec: ClusterSpec): Record<RuleRequest, Record<string, string>> {
+  return { network_pods: healthyNetworkPods(spec) };
 }
 
 type Health = ReturnType<typeof healthyAnswer>;
@@ -485,7 +485,7 @@ function requestsWith(field: Field, healthy: Health): string[] {
 
 /** The requests to which a state changes the answer. */
 export function changedRequests(
-  installed: ClusterPlan,
+  installed: ClusterSpec,
   { answers = [], damages = [] }: DamagedState,
 ): string[] {
   const healthy = healthyAnswer(installed, "m0");
@@ -495,10 +495,10 @@ export function changedRequests(
   ];
 }
 
-/** Damages a cluster, and undoes earlier damage. @param installed the plan that the cluster was installed with */
+/** Damages a cluster, and undoes earlier damage. @param installed the spec that the cluster was installed with */
 export function damage(
   cluster: SimulatedCluster,
-  installed: ClusterPlan,
+  installed: ClusterSpec,
   { answers = [], damages = [], unreachable = [] }: Partial<DamagedState>,
 ): void {
   const healthy = healthyAnswer(installed, "m0");

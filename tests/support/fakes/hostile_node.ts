@@ -1,10 +1,10 @@
 import { Buffer } from "node:buffer";
 import { sha256 } from "../../../src/assets/digest.ts";
 import { answers as preflightAnswers } from "../../../src/preflight/preflight_protocol.ts";
-import type { ClusterPlan } from "../../../src/plan/plan.ts";
-import { getNodePlan } from "../../../src/plan/plan.ts";
 import type { LoginKey, Ssh, SshChannel, SshConnection } from "../../../src/ports.ts";
 import { parseGreeting } from "../../../src/runs/launcher.ts";
+import type { ClusterSpec } from "../../../src/spec/spec.ts";
+import { getNodeSpec } from "../../../src/spec/spec.ts";
 import { machineProfile } from "../samples/machine_profile.ts";
 import { nodeGreeting } from "../samples/node_greeting.ts";
 import { inEffectAnswer, storedAnswer } from "./nodes_in_effect.ts";
@@ -13,7 +13,7 @@ import { healthyAnswer } from "../samples/observed_masters.ts";
 
 /** What an attacker does who has root on all nodes of a running cluster. */
 export interface Attack {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   /** The text in every place where hakube accepts any text. */
   readonly words: string;
   /** Decides for each part of a program's output whether the words replace it. */
@@ -32,7 +32,7 @@ export interface Attack {
 export function hostileSsh(attack: Attack): Ssh {
   const key: LoginKey = { label: "key", fingerprint: "SHA256:key", handle: undefined };
   const busy = new Set(
-    attack.start === "busy" ? attack.plan.nodes.map(({ node }) => node.nodeName) : [],
+    attack.start === "busy" ? attack.spec.nodes.map(({ node }) => node.nodeName) : [],
   );
   return {
     connect: ({ nodeName }) => Promise.resolve(new HostileNode(attack, nodeName, busy)),
@@ -94,10 +94,10 @@ class HostileNode implements SshConnection {
   async [Symbol.asyncDispose](): Promise<void> {}
 
   #launcher(): Program {
-    const { words, start, caSha256, plan } = this.#attack;
+    const { words, start, caSha256, spec } = this.#attack;
     const word = words.replaceAll(/\s/g, "");
     const run = { runId: "1", scriptSha256: "a".repeat(64), startedAt: words, startedBy: words };
-    const isMaster = getNodePlan(plan, this.#nodeName).node.role === "master";
+    const isMaster = getNodeSpec(spec, this.#nodeName).node.role === "master";
     const facts = {
       ...nodeGreeting({
         run: this.#busy.delete(this.#nodeName) ? run : null,
@@ -140,11 +140,11 @@ class HostileNode implements SshConnection {
   }
 
   #state(): Program {
-    const { plan, pem, words, replaces, versions } = this.#attack;
-    const { etcd, master, cluster } = healthyAnswer(plan, this.#nodeName);
+    const { spec, pem, words, replaces, versions } = this.#attack;
+    const { etcd, master, cluster } = healthyAnswer(spec, this.#nodeName);
     const known = { apiServer: "1.37.2", nodes: cluster.nodes, etcdFiles: "" };
     const inEffect = inEffectAnswer(this.#nodeName, {
-      installed: plan,
+      installed: spec,
       script: "",
       kubernetesVersion: "1.37.2",
     });
@@ -163,9 +163,9 @@ class HostileNode implements SshConnection {
       },
       master,
       status: { etcd, master, cluster },
-      stored: storedAnswer(plan),
+      stored: storedAnswer(spec),
       in_effect: { ...inEffect, manifests: `compared${replaces() ? manual : ""}` },
-      ...answersToRules(plan),
+      ...answersToRules(spec),
       ready: { apiServers: master.apiServers },
     };
     const certificates = { files: [{ path: btoa("/etc/etcd/pki/server.crt"), pem: btoa(pem) }] };
@@ -194,8 +194,8 @@ class HostileNode implements SshConnection {
   }
 
   #preflight(): Program {
-    const { plan, words } = this.#attack;
-    const facts = machineProfile(getNodePlan(plan, this.#nodeName).node);
+    const { spec, words } = this.#attack;
+    const facts = machineProfile(getNodeSpec(spec, this.#nodeName).node);
     const isValid = (changed: unknown) => preflightAnswers.facts.safeParse(changed).success;
     const lists = { listeners: [{ port: "tcp/6443", address: words, process: words }] };
     const problems = { missingCommands: [words], packages: [words], aptError: words };

@@ -4,8 +4,8 @@ import { pemEntries } from "../../../src/assets/accepted_keys.ts";
 import { sha256 } from "../../../src/assets/digest.ts";
 import { splitCertificates } from "../../../src/assets/pki/certificate_details.ts";
 import { namesOf } from "../../../src/definition/cluster_definition.ts";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
-import { getNodePlan } from "../../../src/plan/plan.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
+import { getNodeSpec } from "../../../src/spec/spec.ts";
 import { hakubeVersion } from "../../../src/version.ts";
 import { inEffectAnswer } from "./nodes_in_effect.ts";
 import type { SimulatedCluster } from "./simulated_cluster.ts";
@@ -111,7 +111,7 @@ export class KeysOnNodes {
     const settings = {
       ...inEffectAnswer(name, node),
       given:
-        getNodePlan(node.settings, name).files.find(({ path }) => path === nodePaths.kubeadmInit)
+        getNodeSpec(node.settings, name).files.find(({ path }) => path === nodePaths.kubeadmInit)
           ?.content ?? "",
       cluster: "",
       kubelet: "",

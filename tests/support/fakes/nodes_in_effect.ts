@@ -1,35 +1,35 @@
 import { stringify } from "yaml";
 import { clusterSettings } from "../../../src/assets/cluster_settings.ts";
 import { sha256 } from "../../../src/assets/digest.ts";
-import { plannedUnits } from "../../../src/cluster/compare/compare_services.ts";
+import { wantedUnits } from "../../../src/cluster/compare/compare_services.ts";
 import { configuredFlags } from "../../../src/cluster/compare/control_plane_settings.ts";
 import { programNames } from "../../../src/cluster/facts/control_plane_flags.ts";
 import type { StateAnswer } from "../../../src/cluster/facts/state_protocol.ts";
-import { initDocuments } from "../../../src/plan/kubeadm_documents.ts";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
-import { hostEntries } from "../../../src/plan/steps/host_settings.ts";
-import { type ClusterPlan, getNodePlan } from "../../../src/plan/plan.ts";
+import { initDocuments } from "../../../src/spec/kubeadm_documents.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
+import { type ClusterSpec, getNodeSpec } from "../../../src/spec/spec.ts";
+import { hostEntries } from "../../../src/spec/steps/host_settings.ts";
 import { controlPlaneManifests } from "../samples/observed_masters.ts";
 import { certificateEnding } from "../samples/node_certificate.ts";
 
 /** Answers of `lib/sessions/state.sh` about what is in effect, for a cluster without changes by hand. */
 
-function documents(plan: ClusterPlan): readonly string[] {
-  const { definition, release } = plan;
-  const texts = writtenDocuments.get(plan) ?? definition.masters.slice(0, 1)
+function documents(spec: ClusterSpec): readonly string[] {
+  const { definition, release } = spec;
+  const texts = writtenDocuments.get(spec) ?? definition.masters.slice(0, 1)
     .flatMap((first) => initDocuments(definition, release, first))
     .map((document) => stringify(document));
-  writtenDocuments.set(plan, texts);
+  writtenDocuments.set(spec, texts);
   return texts;
 }
 
 /** Every answer of every node needs them, and writing YAML is slow. */
-const writtenDocuments = new WeakMap<ClusterPlan, readonly string[]>();
+const writtenDocuments = new WeakMap<ClusterSpec, readonly string[]>();
 
-/** What the cluster stores after it has got the settings of a plan. */
-export function storedAnswer(plan: ClusterPlan): StateAnswer<"stored"> {
-  const [, cluster, kubelet, kubeProxy] = documents(plan);
-  const server = `    server: https://${clusterSettings(plan)["masterLoadBalancerAddress"]}\n`;
+/** What the cluster stores after it has got the settings of a spec. */
+export function storedAnswer(spec: ClusterSpec): StateAnswer<"stored"> {
+  const [, cluster, kubelet, kubeProxy] = documents(spec);
+  const server = `    server: https://${clusterSettings(spec)["masterLoadBalancerAddress"]}\n`;
   const object = (kind: string, name: string, rest: object) => ({
     kind,
     metadata: { name },
@@ -40,7 +40,7 @@ export function storedAnswer(plan: ClusterPlan): StateAnswer<"stored"> {
   const proxyPod = {
     containers: [{
       name: "kube-proxy",
-      image: `${repository}/kube-proxy:v${plan.definition.kubernetesVersion}`,
+      image: `${repository}/kube-proxy:v${spec.definition.kubernetesVersion}`,
       command: ["/usr/local/bin/kube-proxy", "--config=/var/lib/kube-proxy/config.conf"],
     }],
     nodeSelector: { "kubernetes.io/os": "linux" },
@@ -58,11 +58,11 @@ export function storedAnswer(plan: ClusterPlan): StateAnswer<"stored"> {
 }
 
 export interface NodeHistory {
-  /** The plan whose boot script ran last, and its text. */
-  readonly installed: ClusterPlan;
+  /** The spec whose boot script ran last, and its text. */
+  readonly installed: ClusterSpec;
   readonly script: string;
-  /** The plan whose settings the node has. */
-  readonly settings?: ClusterPlan;
+  /** The spec whose settings the node has. */
+  readonly settings?: ClusterSpec;
   readonly kubernetesVersion?: string;
   /** The checksums of its certificates and keys, by path. */
   readonly secrets?: ReadonlyMap<string, string>;
@@ -71,9 +71,9 @@ export interface NodeHistory {
 /** What a node reports. */
 export function inEffectAnswer(nodeName: string, history: NodeHistory): StateAnswer<"in_effect"> {
   const { installed, settings = installed } = history;
-  const nodePlan = getNodePlan(installed, nodeName);
+  const nodeSpec = getNodeSpec(installed, nodeName);
   const wanted = clusterSettings(settings);
-  const onMaster = (text: string) => nodePlan.node.role === "master" ? text : "";
+  const onMaster = (text: string) => nodeSpec.node.role === "master" ? text : "";
   const running = Object.entries(configuredFlags(wanted)).map(([program, flags]) =>
     [
       `\x1e${programNames[program as keyof typeof programNames]}`,
@@ -81,7 +81,7 @@ export function inEffectAnswer(nodeName: string, history: NodeHistory): StateAns
     ].join("\0")
   );
   return {
-    units: [...plannedUnits(installed.definition, nodePlan, history.script).keys()].map((unit) =>
+    units: [...wantedUnits(installed.definition, nodeSpec, history.script).keys()].map((unit) =>
       `Id=${
         unit.includes(".") ? unit : `${unit}.service`
       }\nLoadState=loaded\nActiveState=active\n` +
@@ -89,7 +89,7 @@ export function inEffectAnswer(nodeName: string, history: NodeHistory): StateAns
     ).join("\n"),
     files: describeFiles(nodeName, history),
     kubelet: documents(settings)[2] ?? "",
-    kubeletFlags: `KUBELET_KUBEADM_ARGS="--node-ip=${nodePlan.node.privateIP}"\n`,
+    kubeletFlags: `KUBELET_KUBEADM_ARGS="--node-ip=${nodeSpec.node.privateIP}"\n`,
     kubeletPolicies: '/var/lib/kubelet/cpu_manager_state:"policyName":"none"\n' +
       '/var/lib/kubelet/memory_manager_state:"policyName":"None"\n',
     sysctls: "",
@@ -100,10 +100,10 @@ export function inEffectAnswer(nodeName: string, history: NodeHistory): StateAns
     controlPlane: onMaster(controlPlaneManifests(wanted, history.kubernetesVersion)),
     manifests: onMaster("compared\n"),
     wrongKeys: "",
-    host: hostEntries(nodePlan.node.host).map(({ kind, name, value }) =>
+    host: hostEntries(nodeSpec.node.host).map(({ kind, name, value }) =>
       `${kind} ${name} ${value}\n`
     ).join(""),
-    etcd: nodePlan.files.find(({ path }) => path === nodePaths.etcdEnvironment)?.content ?? "",
+    etcd: nodeSpec.files.find(({ path }) => path === nodePaths.etcdEnvironment)?.content ?? "",
     given: "",
     network: "",
   };
@@ -113,13 +113,13 @@ export function inEffectAnswer(nodeName: string, history: NodeHistory): StateAns
 const service = sha256("a service");
 
 function describeFiles(nodeName: string, { installed, script, secrets }: NodeHistory): string {
-  const { node, files, secrets: planned } = getNodePlan(installed, nodeName);
+  const { node, files, secrets: wanted } = getNodeSpec(installed, nodeName);
   const line = (path: string, digest: string, mode = "0644", owner = "root") =>
     `${digest}  ${path}\n${mode} ${owner} 1000  ${path}\n`;
   const other = sha256("");
   return [
     ...files.map(({ path, content, mode }) => line(path, sha256(content), mode)),
-    ...planned.flatMap(({ installAs }) => installAs ?? [])
+    ...wanted.flatMap(({ installAs }) => installAs ?? [])
       .map(({ path, mode, owner }) => line(path, secrets?.get(path) ?? other, mode, owner)),
     line(nodePaths.lastScript, sha256(script)),
     line(nodePaths.kubeletKubeconfig, other),

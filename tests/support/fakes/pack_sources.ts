@@ -2,9 +2,9 @@ import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import { sha256 } from "../../../src/assets/digest.ts";
-import { flannel } from "../../../src/plan/network/flannel.ts";
-import { findRelease } from "../../../src/plan/release_catalog.ts";
-import { distributionPackages } from "../../../src/plan/sources/packages.ts";
+import { flannel } from "../../../src/spec/network/flannel.ts";
+import { findRelease } from "../../../src/spec/release_catalog.ts";
+import { distributionPackages } from "../../../src/spec/sources/packages.ts";
 
 type Content = Uint8Array | string;
 

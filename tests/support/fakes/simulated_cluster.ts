@@ -17,14 +17,14 @@ import {
 import { issueCertificate } from "../../../src/assets/pki/x509_certificates.ts";
 import type { LoadedCluster } from "../../../src/cluster/live_cluster.ts";
 import type { NodeDefinition, Taint } from "../../../src/definition/cluster_definition.ts";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
-import { type ClusterPlan, getNodePlan } from "../../../src/plan/plan.ts";
-import { mirrorAssets } from "../../../src/plan/site/pack_mirror.ts";
-import { firstTaints, formatTaint, isRemoval, taintIdentity } from "../../../src/plan/taints.ts";
 import type { HostKey, LoginKey, Ssh, SshChannel } from "../../../src/ports.ts";
 import type { MachineProfile } from "../../../src/preflight/preflight_protocol.ts";
 import { bundleSecrets } from "../../../src/runs/bundle.ts";
 import type { NodeGreeting } from "../../../src/runs/launcher.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
+import { mirrorAssets } from "../../../src/spec/site/pack_mirror.ts";
+import { type ClusterSpec, getNodeSpec } from "../../../src/spec/spec.ts";
+import { firstTaints, formatTaint, isRemoval, taintIdentity } from "../../../src/spec/taints.ts";
 import { Rig } from "../rig.ts";
 import { definitionPath, installedSite } from "./installed_site.ts";
 import {
@@ -53,11 +53,11 @@ const apiCertificate = "/etc/kubernetes/pki/apiserver.crt";
 interface SimulatedNode {
   readonly definition: NodeDefinition;
   kubernetesVersion: string;
-  /** The boot script that ran last, and its plan. */
+  /** The boot script that ran last, and its spec. */
   script: string;
-  installed: ClusterPlan;
-  /** The plan whose settings it has. */
-  settings: ClusterPlan;
+  installed: ClusterSpec;
+  /** The spec whose settings it has. */
+  settings: ClusterSpec;
   /** Whether its machine was lost, although the cluster still knows it. */
   isLost: boolean;
   /** Replaces what it would report about its files and services. */
@@ -144,8 +144,8 @@ export class SimulatedCluster extends Rig {
   /** What the launcher of each machine has kept from earlier runs. */
   readonly kept = new Map<string, Partial<NodeGreeting>>();
   readonly files: ProgramFiles;
-  /** The plan whose settings the cluster stores. */
-  #stored!: ClusterPlan;
+  /** The spec whose settings the cluster stores. */
+  #stored!: ClusterSpec;
   /** Names of the nodes that were reset while they were off. */
   readonly #removed = new Set<string>();
   readonly #random = new SeededRandom();
@@ -192,10 +192,10 @@ export class SimulatedCluster extends Rig {
     });
     const cluster = new SimulatedCluster(files, hours ?? 8760);
     await cluster.#load();
-    const { plan } = cluster.#loaded;
-    cluster.#stored = plan;
-    await replaceSettings(cluster.#ports, assetsDir, { settings: clusterSettings(plan) });
-    for (const { node } of plan.nodes) await cluster.#installNode(node.nodeName);
+    const { spec } = cluster.#loaded;
+    cluster.#stored = spec;
+    await replaceSettings(cluster.#ports, assetsDir, { settings: clusterSettings(spec) });
+    for (const { node } of spec.nodes) await cluster.#installNode(node.nodeName);
     return cluster;
   }
 
@@ -278,7 +278,7 @@ export class SimulatedCluster extends Rig {
     const found = [...this.nodes].flatMap(([name, { certificates }]) =>
       [...certificates].map(([path, pem]) => [`${name}:${path}`, pem] as [string, string])
     );
-    for (const { certificatePath: path } of this.#loaded.plan.certificates) {
+    for (const { certificatePath: path } of this.#loaded.spec.certificates) {
       found.push([path, new TextDecoder().decode(await this.files.read(`${assetsDir}/${path}`))]);
     }
     const leaves = found.filter(([place]) => !place.endsWith("ca.crt"));
@@ -287,20 +287,20 @@ export class SimulatedCluster extends Rig {
 
   /** A node's boot script from the last render, and the secrets for one run. */
   async bootFiles(name: string): Promise<{ script: string; secrets: Map<string, Uint8Array> }> {
-    const { plan, assets } = this.#loaded;
+    const { spec, assets } = this.#loaded;
     const context = { ports: this.#ports, environment: () => "/home/me" } as unknown as CliContext;
     const sources = {
       assets,
       ports: this.#ports,
-      ...await readUsableSecrets(plan.definition, definitionPath, context),
+      ...await readUsableSecrets(spec.definition, definitionPath, context),
     };
-    const secrets = await bundleSecrets(plan, getNodePlan(plan, name).secrets, sources);
+    const secrets = await bundleSecrets(spec, getNodeSpec(spec, name).secrets, sources);
     return { script: await assets.script(name), secrets };
   }
 
   /** From the last render. */
-  get plan(): ClusterPlan {
-    return this.#loaded.plan;
+  get plan(): ClusterSpec {
+    return this.#loaded.spec;
   }
 
   get #ports() {
@@ -328,18 +328,18 @@ export class SimulatedCluster extends Rig {
   }
 
   async #installNode(name: string): Promise<void> {
-    const { plan } = this.#loaded;
-    const { kubernetesVersion } = plan.definition;
+    const { spec } = this.#loaded;
+    const { kubernetesVersion } = spec.definition;
     const { script, secrets } = await this.bootFiles(name);
     this.nodes.set(name, {
-      definition: getNodePlan(plan, name).node,
+      definition: getNodeSpec(spec, name).node,
       kubernetesVersion,
       script,
-      installed: plan,
+      installed: spec,
       settings: this.#stored,
       isLost: false,
       taints: this.nodes.get(name)?.taints ??
-        firstTaints(plan.definition, getNodePlan(plan, name).node, "joinConfiguration")
+        firstTaints(spec.definition, getNodeSpec(spec, name).node, "joinConfiguration")
           .map(formatTaint),
       certificates: new Map(),
       logins: new Map(),
@@ -354,7 +354,7 @@ export class SimulatedCluster extends Rig {
   }
 
   #installSecrets(name: string, bundle: ReadonlyMap<string, string>): void {
-    for (const { bundlePath, installAs } of getNodePlan(this.#loaded.plan, name).secrets) {
+    for (const { bundlePath, installAs } of getNodeSpec(this.#loaded.spec, name).secrets) {
       const pem = bundle.get(`secrets/${bundlePath}`);
       if (pem !== undefined && installAs?.path.endsWith(".crt")) {
         this.#node(name).certificates.set(installAs.path, pem);
@@ -363,7 +363,7 @@ export class SimulatedCluster extends Rig {
   }
 
   #installLogins(name: string, bundle: ReadonlyMap<string, string>): void {
-    for (const { bundlePath, installAs, source } of getNodePlan(this.plan, name).secrets) {
+    for (const { bundlePath, installAs, source } of getNodeSpec(this.plan, name).secrets) {
       if (installAs === undefined || source.kind === "asset") continue;
       this.#node(name).logins.set(
         installAs.path,
@@ -414,8 +414,8 @@ export class SimulatedCluster extends Rig {
     if (phase === "forget" && this.unreachable.has(leaving)) this.#removed.add(leaving);
     if (phase === "forget") this.nodes.delete(leaving);
     const node = this.#node(name);
-    const { plan } = this.#loaded;
-    if (phase === "node") Object.assign(node, { script: bundle.get("script.sh"), installed: plan });
+    const { spec } = this.#loaded;
+    if (phase === "node") Object.assign(node, { script: bundle.get("script.sh"), installed: spec });
     if (phase === "node") this.#installLogins(name, bundle);
     if (phase === "apply_taints") {
       for (
@@ -425,10 +425,10 @@ export class SimulatedCluster extends Rig {
       }
     }
     this.afterRun(phase, bundle);
-    if (phase === "apply_settings") node.settings = plan;
+    if (phase === "apply_settings") node.settings = spec;
     if (phase === "node" || phase === "apply_settings") node.report = undefined;
     if (phase === "restore_settings" || phase === "apply_settings" && first === "yes") {
-      this.#stored = plan;
+      this.#stored = spec;
     }
     for (const damage of this.damages) {
       if (damage.repairedBy === this.runs.at(-1)) this.damages.delete(damage);
@@ -439,7 +439,7 @@ export class SimulatedCluster extends Rig {
       // The upgrade has renewed certificates in the assets.
       await this.#load();
       this.#installSecrets(name, bundle);
-      node.kubernetesVersion = this.#loaded.plan.definition.kubernetesVersion;
+      node.kubernetesVersion = this.#loaded.spec.definition.kubernetesVersion;
       if (this.#isMaster(name)) await this.#renewWithKubeadm(name);
     }
     if (phase === "roll_back_node") {
@@ -503,7 +503,7 @@ export class SimulatedCluster extends Rig {
 
   async #facts(name: string): Promise<NodeGreeting> {
     if (!this.#isInstalled(name)) return nodeGreeting();
-    const { etcdVersion, containerdVersion } = this.#loaded.plan.definition;
+    const { etcdVersion, containerdVersion } = this.#loaded.spec.definition;
     const { kubernetesVersion, script } = this.#node(name);
     const master = { etcdData: true, controlPlane: true, initialised: "yes" } as const;
     return nodeGreeting({
@@ -524,7 +524,7 @@ export class SimulatedCluster extends Rig {
   }
 
   #preflight(name: string): Program {
-    const facts = machineProfile(getNodePlan(this.#loaded.plan, name).node, this.machines);
+    const facts = machineProfile(getNodeSpec(this.#loaded.spec, name).node, this.machines);
     const answers: Readonly<Record<string, object>> = {
       clock: { clock: this.clock.now().getTime() / 1000 },
       facts,
@@ -598,14 +598,14 @@ export class SimulatedCluster extends Rig {
 
   /** What a master reports about the members of the cluster. */
   #members(name: string): ReturnType<typeof healthyAnswer> {
-    const { plan } = this.#loaded;
+    const { spec } = this.#loaded;
     const known = [...this.nodes.values()];
     const { master: masters = [], worker: workers = [] } = Object.groupBy(
       known.map(({ definition }) => definition),
       ({ role }) => role,
     );
     const answer = healthyAnswer(
-      { ...plan, definition: { ...plan.definition, masters, workers } },
+      { ...spec, definition: { ...spec.definition, masters, workers } },
       name,
     );
     const nodes = apiList([...masters, ...workers].map(({ nodeName, privateIP }) => {
@@ -638,14 +638,14 @@ export class SimulatedCluster extends Rig {
   }
 
   #inEffect(name: string): Record<string, string> {
-    const { plan, assets: { manifest } } = this.#loaded;
+    const { spec, assets: { manifest } } = this.#loaded;
     const node = this.nodes.get(name);
     const secrets = new Map([...node?.logins ?? [], [
       nodePaths.mirrorCA,
       manifest.files[mirrorAssets.ca] ?? "",
     ]]);
     const answer = {
-      ...inEffectAnswer(name, { installed: plan, script: "", ...node, secrets }),
+      ...inEffectAnswer(name, { installed: spec, script: "", ...node, secrets }),
       ...node?.report,
       hasFirewall: this.firewalls.has(name) ? "yes" : "",
     };
@@ -667,13 +667,13 @@ export class SimulatedCluster extends Rig {
   }
 
   #state(name: string): Program {
-    const { plan } = this.#loaded;
+    const { spec } = this.#loaded;
     const isEmpty = !this.#isInstalled(name);
     const { kubernetesVersion, certificates } = isEmpty
       ? { kubernetesVersion: "", certificates: new Map() }
       : this.#node(name);
     const { etcd, master, cluster } = this.#members(name);
-    const etcdFiles = getNodePlan(plan, name).files
+    const etcdFiles = getNodeSpec(spec, name).files
       .map(({ path, content }) => `${sha256(content)}  ${path}\n`).join("");
     master.certificates = [...certificates].filter(([, pem]) => pem !== "")
       .map(([path, pem]) => `${path}\t${btoa(pem)}\n`).join("");
@@ -684,8 +684,8 @@ export class SimulatedCluster extends Rig {
       stored: this.#damaged(storedAnswer(this.#stored)),
       in_effect: this.#inEffect(name),
       ...answersToRules({
-        ...plan,
-        nodes: plan.nodes.filter(({ node }) => this.nodes.has(node.nodeName)),
+        ...spec,
+        nodes: spec.nodes.filter(({ node }) => this.nodes.has(node.nodeName)),
       }),
       ready: { apiServers: master.apiServers },
       versions: { apiServer: kubernetesVersion, nodes: cluster.nodes, etcdFiles },

@@ -1,10 +1,10 @@
 import { completeAddon } from "../../../src/definition/addons/complete_addon.ts";
 import type { ClusterDefinition, Mirror } from "../../../src/definition/cluster_definition.ts";
-import type { Credentials } from "../../../src/plan/site/mirror_access.ts";
 import type { Http } from "../../../src/ports.ts";
 import { checkImages } from "../../../src/preflight/check_images.ts";
 import { measureImages } from "../../../src/preflight/measure_images.ts";
 import { NodeFindings } from "../../../src/preflight/preflight_checks.ts";
+import type { Credentials } from "../../../src/spec/site/mirror_access.ts";
 import { definitionDeps } from "../samples/definition_deps.ts";
 import { FixedClock } from "../fakes/fixed_clock.ts";
 import { resolvedDefinition, resolvedNode } from "../samples/resolved_definition.ts";

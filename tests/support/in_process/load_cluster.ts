@@ -11,9 +11,9 @@ export async function loadCluster(
   context: Pick<WorkspaceContext, "ports" | "readInput">,
 ): Promise<LoadedCluster> {
   const needed = { ...needs.install, changesSettings: false };
-  const { plan, warnings, assets } = await openWorkspace(path, needed, options, {
+  const { spec, warnings, assets } = await openWorkspace(path, needed, options, {
     ...context,
     environment: () => undefined,
   });
-  return { plan, warnings, assets: assets ?? assert.fail("no assets") };
+  return { spec, warnings, assets: assets ?? assert.fail("no assets") };
 }

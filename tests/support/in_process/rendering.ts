@@ -6,15 +6,15 @@ import {
 } from "../../../src/assets/render_assets.ts";
 import type { ScriptRenderer } from "../../../src/assets/render_script.ts";
 import type { ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
-import type { NodePlan } from "../../../src/plan/plan.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import type { Files, Random } from "../../../src/ports.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import type { NodeSpec } from "../../../src/spec/spec.ts";
 import { FixedClock } from "../fakes/fixed_clock.ts";
 import { resolvedDefinition } from "../samples/resolved_definition.ts";
 import { SeededRandom } from "../fakes/seeded_random.ts";
 
 /** A boot script that only contains its input. */
-export function plainScript({ node }: NodePlan, loginPublicKey: string): string {
+export function plainScript({ node }: NodeSpec, loginPublicKey: string): string {
   return `#!/bin/bash\n# ${node.role} ${node.nodeName}\n# ${loginPublicKey}\n`;
 }
 
@@ -32,8 +32,8 @@ export class Rendering<SomeFiles extends Files> {
     overrides: Partial<ClusterDefinition> = {},
     options: Partial<RenderOptions> = {},
   ): Promise<RenderReport> {
-    const plan = planCluster(resolvedDefinition(overrides));
-    return renderAssets(plan, plainScripts, this.directory, this, {
+    const spec = clusterSpec(resolvedDefinition(overrides));
+    return renderAssets(spec, plainScripts, this.directory, this, {
       overwriteSecrets: false,
       destroyCluster: undefined,
       overwriteScripts: true,
@@ -46,7 +46,7 @@ export class Rendering<SomeFiles extends Files> {
     overrides: Partial<ClusterDefinition> = {},
     options = { allowEdited: false },
   ): Promise<CheckedAssets> {
-    const plan = planCluster(resolvedDefinition(overrides));
-    return checkAssets(plan, this.directory, this, options);
+    const spec = clusterSpec(resolvedDefinition(overrides));
+    return checkAssets(spec, this.directory, this, options);
   }
 }

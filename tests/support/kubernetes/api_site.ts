@@ -6,9 +6,9 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { denoRandom } from "../../../src/adapters/deno_random.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import type { ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
-import type { OperationName } from "../../../src/plan/operations.ts";
-import { getNodePlan } from "../../../src/plan/plan.ts";
 import { bundleSecrets } from "../../../src/runs/bundle.ts";
+import type { OperationName } from "../../../src/spec/scripts.ts";
+import { getNodeSpec } from "../../../src/spec/spec.ts";
 import { bootRenderer, operationRenderer } from "../node/local_scripts.ts";
 import { until } from "../until.ts";
 import type { ProgramResult } from "../run_program.ts";
@@ -78,23 +78,23 @@ export class ApiSite implements AsyncDisposable {
 
   /** The kubeconfig that a node joins with. There is no load balancer here, so it uses the master's address. */
   async joinConfig(nodeName: string): Promise<Uint8Array> {
-    const { plan, member } = this.site;
-    const { host } = plan.definition.masterLoadBalancerAddress;
+    const { spec, member } = this.site;
+    const { host } = spec.definition.masterLoadBalancerAddress;
     const text = new TextDecoder().decode(await this.issued(nodeName, "discovery.conf"));
     return new TextEncoder().encode(text.replace(host, member.address));
   }
 
   /** A file that hakube creates for each run on a node. */
   async issued(nodeName: string, name: string): Promise<Uint8Array> {
-    const { plan, directory } = this.site;
-    const { secrets } = getNodePlan(plan, nodeName);
-    const planned = secrets.filter(({ bundlePath }) => bundlePath === name);
+    const { spec, directory } = this.site;
+    const { secrets } = getNodeSpec(spec, nodeName);
+    const wanted = secrets.filter(({ bundlePath }) => bundlePath === name);
     const sources = {
       assets: assetsIn(`${directory}/assets`),
       ports: { clock: denoClock, random: denoRandom },
       credentials: new Map(),
     };
-    const bytes = (await bundleSecrets(plan, planned, sources)).get(name);
+    const bytes = (await bundleSecrets(spec, wanted, sources)).get(name);
     assert.ok(bytes);
     return bytes;
   }
@@ -118,15 +118,15 @@ export class ApiSite implements AsyncDisposable {
   }
 
   async #prepare(): Promise<void> {
-    const { plan, member } = this.site;
+    const { spec, member } = this.site;
     const write = (path: string, text: string) =>
       member.addFile(path, new TextEncoder().encode(text));
-    const [master] = plan.nodes;
+    const [master] = spec.nodes;
     assert.ok(master);
     for (const { path, content } of master.files) await write(path, content);
     const templates = await readTemplates(denoFiles);
-    await write("/run/master.sh", bootRenderer(plan, templates)(master, "ssh-ed25519 AAAA test"));
-    const render = operationRenderer(plan, templates);
+    await write("/run/master.sh", bootRenderer(spec, templates)(master, "ssh-ed25519 AAAA test"));
+    const render = operationRenderer(spec, templates);
     for (const operation of this.operations) {
       await write(`/run/${operation}.sh`, render(operation, master));
     }

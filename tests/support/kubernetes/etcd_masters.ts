@@ -3,13 +3,13 @@ import { join } from "node:path";
 import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
-import type { OperationName } from "../../../src/plan/operations.ts";
-import type { ClusterPlan, NodePlan } from "../../../src/plan/plan.ts";
+import type { OperationName } from "../../../src/spec/scripts.ts";
+import type { ClusterSpec, NodeSpec } from "../../../src/spec/spec.ts";
 import { type OperationRenderer, operationRenderer } from "../node/local_scripts.ts";
 import { Rendering } from "../in_process/rendering.ts";
 import { outputOf, type ProgramResult } from "../run_program.ts";
 import { EtcdMember, startEtcd } from "./etcd_member.ts";
-import { labPlan, renderValidNow } from "./etcd_site.ts";
+import { labSpec, renderValidNow } from "./etcd_site.ts";
 import { installedSecrets } from "./master_secrets.ts";
 import { makeNodeNetwork } from "../node/node_network.ts";
 
@@ -51,13 +51,13 @@ export const client = [
 /** A master with a running etcd and hakube's scripts. */
 export class Master {
   constructor(
-    readonly plan: NodePlan,
+    readonly spec: NodeSpec,
     readonly member: EtcdMember,
     readonly render: OperationRenderer,
   ) {}
 
   get name(): string {
-    return this.plan.node.nodeName;
+    return this.spec.node.nodeName;
   }
 
   /** Calls a function of an operation's script. */
@@ -69,7 +69,7 @@ export class Master {
     const encoder = new TextEncoder();
     const settings = JSON.stringify({ node: this.name, runId: "r", ...inputs }, null, 2);
     await this.member.addFile("/run/hakube/bundle/run.json", encoder.encode(settings));
-    await this.member.addFile("/run/script.sh", encoder.encode(this.render(operation, this.plan)));
+    await this.member.addFile("/run/script.sh", encoder.encode(this.render(operation, this.spec)));
     return await this.member.run("/bin/bash", "/run/script.sh", name);
   }
 
@@ -89,8 +89,8 @@ export class Master {
     return /"cluster_id":(\d+)/.exec(status.stdout)?.[1];
   }
 
-  async installCertificates(plan: ClusterPlan, assets: string): Promise<void> {
-    for (const { path, bytes, mode } of await installedSecrets(plan, this.name, assets)) {
+  async installCertificates(spec: ClusterSpec, assets: string): Promise<void> {
+    for (const { path, bytes, mode } of await installedSecrets(spec, this.name, assets)) {
       await this.member.addFile(path, bytes, mode);
     }
   }
@@ -99,7 +99,7 @@ export class Master {
 /** Three masters whose etcd members form a cluster. */
 export class Masters implements AsyncDisposable {
   private constructor(
-    readonly plan: ClusterPlan,
+    readonly spec: ClusterSpec,
     readonly assets: string,
     /** Assets with the same CAs, whose other certificates have expired. */
     readonly expired: string,
@@ -111,19 +111,19 @@ export class Masters implements AsyncDisposable {
     await using stack = new AsyncDisposableStack();
     const directory = await Deno.makeTempDir({ prefix: "hakube-recover-" });
     stack.defer(() => Deno.remove(directory, { recursive: true }));
-    const plan = await labPlan();
+    const spec = await labSpec();
     const [assets, expired] = [join(directory, "assets"), join(directory, "expired")];
     const yearAgo = { ...denoClock, now: () => new Date(Date.now() - 367 * 86_400_000) };
     await Object.assign(new Rendering(denoFiles, expired), { clock: yearAgo }).render();
     await outputOf(["cp", "--recursive", expired, assets]);
     await renderValidNow(assets);
-    const render = operationRenderer(plan, await readTemplates(denoFiles));
-    const nodes = plan.nodes.filter(({ node }) => node.role === "master");
+    const render = operationRenderer(spec, await readTemplates(denoFiles));
+    const nodes = spec.nodes.filter(({ node }) => node.role === "master");
     const network = stack.use(await makeNodeNetwork(nodes.map(({ node }) => node.privateIP)));
     const masters: Master[] = [];
     for (const node of nodes) {
       const member = stack.use(
-        await EtcdMember.make(plan, node.node.nodeName, assets, network),
+        await EtcdMember.make(spec, node.node.nodeName, assets, network),
       );
       await member.shell(
         "echo etcd:x:997:997::/:/bin/false >>/etc/passwd; echo etcd:x:997: >>/etc/group",
@@ -135,7 +135,7 @@ export class Masters implements AsyncDisposable {
     }
     const [m0, m1, m2] = masters;
     assert.ok(m0 && m1 && m2);
-    const started = new Masters(plan, assets, expired, [m0, m1, m2], stack.move());
+    const started = new Masters(spec, assets, expired, [m0, m1, m2], stack.move());
     await started.each((master) => master.systemctl("enable", "--quiet", "etcd"));
     await started.each((master) => master.systemctl("boot"));
     await started.assertOneCluster();

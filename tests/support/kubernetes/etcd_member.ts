@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
-import { etcdUnit, initialCluster } from "../../../src/plan/etcd_environment.ts";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
-import type { ClusterPlan } from "../../../src/plan/plan.ts";
+import { etcdUnit, initialCluster } from "../../../src/spec/etcd_environment.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
+import type { ClusterSpec } from "../../../src/spec/spec.ts";
 import { olderEtcd } from "../lab_versions.ts";
 import { type ProgramResult, runProgram } from "../run_program.ts";
 import { labProgram } from "../lab_program.ts";
@@ -41,24 +41,24 @@ export class EtcdMember implements AsyncDisposable {
 
   /** Installs everything that the master's etcd needs, like the boot script does. */
   static async make(
-    plan: ClusterPlan,
+    spec: ClusterSpec,
     nodeName: string,
     assets: string,
     network: NodeNetwork,
   ): Promise<EtcdMember> {
-    const planned = plan.nodes.find(({ node }) => node.nodeName === nodeName);
-    if (planned === undefined) throw new Error(`no node "${nodeName}"`);
+    const wanted = spec.nodes.find(({ node }) => node.nodeName === nodeName);
+    if (wanted === undefined) throw new Error(`no node "${nodeName}"`);
     const node = await makeNodeNamespace();
-    const member = new EtcdMember(planned.node.privateIP, node, network);
-    for (const { path, bytes, mode } of await installedSecrets(plan, nodeName, assets)) {
+    const member = new EtcdMember(wanted.node.privateIP, node, network);
+    for (const { path, bytes, mode } of await installedSecrets(spec, nodeName, assets)) {
       await member.addFile(path, bytes, mode);
     }
-    for (const { path, content } of planned.files.filter(({ step }) => step === "etcd")) {
+    for (const { path, content } of wanted.files.filter(({ step }) => step === "etcd")) {
       await member.addFile(path, new TextEncoder().encode(content), 0o644);
     }
-    await member.addFile(nodePaths.etcdInitialCluster, initialClusterFile(plan), 0o644);
+    await member.addFile(nodePaths.etcdInitialCluster, initialClusterFile(spec), 0o644);
     await Deno.mkdir(`${node.directory}${nodePaths.etcdData}`, { mode: 0o700 });
-    const folder = plan.definition.etcdVersion === olderEtcd ? `etcd-${olderEtcd}/` : "";
+    const folder = spec.definition.etcdVersion === olderEtcd ? `etcd-${olderEtcd}/` : "";
     for (const program of ["etcd", "etcdctl", "etcdutl"]) {
       await Deno.copyFile(
         await labProgram(folder + program),
@@ -131,7 +131,7 @@ export class EtcdMember implements AsyncDisposable {
 }
 
 /** The same content as the boot script's `write_initial_cluster` writes. */
-function initialClusterFile({ definition }: ClusterPlan): Uint8Array {
+function initialClusterFile({ definition }: ClusterSpec): Uint8Array {
   const settings = {
     ETCD_INITIAL_CLUSTER: initialCluster(definition),
     ETCD_INITIAL_CLUSTER_STATE: "new",

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import type { ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import type { ClusterPlan } from "../../../src/plan/plan.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import type { ClusterSpec } from "../../../src/spec/spec.ts";
 import { Rendering } from "../in_process/rendering.ts";
 import { resolvedDefinition } from "../samples/resolved_definition.ts";
 import { EtcdMember } from "./etcd_member.ts";
@@ -17,19 +17,19 @@ export async function renderValidNow(directory: string): Promise<string> {
   return directory;
 }
 
-/** A cluster plan for the etcd version of the lab. Some settings depend on the version. */
-export async function labPlan(change: Partial<ClusterDefinition> = {}): Promise<ClusterPlan> {
+/** A cluster spec for the etcd version of the lab. Some settings depend on the version. */
+export async function labSpec(change: Partial<ClusterDefinition> = {}): Promise<ClusterSpec> {
   const { stdout } = await runLabProgram("etcd", ["--version"]);
   const etcdVersion = /^etcd Version: (\S+)/.exec(stdout)?.[1];
   assert.ok(etcdVersion, stdout);
-  return planCluster(resolvedDefinition({ etcdVersion, ...change }));
+  return clusterSpec(resolvedDefinition({ etcdVersion, ...change }));
 }
 
 /** A cluster with a single master. Its etcd is running. */
 export class EtcdSite implements AsyncDisposable {
   private constructor(
     readonly directory: string,
-    readonly plan: ClusterPlan,
+    readonly spec: ClusterSpec,
     readonly member: EtcdMember,
     readonly stack: AsyncDisposableStack,
   ) {}
@@ -39,14 +39,14 @@ export class EtcdSite implements AsyncDisposable {
     const directory = await Deno.makeTempDir({ prefix: "hakube-etcd-" });
     stack.defer(() => Deno.remove(directory, { recursive: true }));
     try {
-      const [first] = (await labPlan()).definition.masters;
+      const [first] = (await labSpec()).definition.masters;
       assert.ok(first);
-      const plan = await labPlan({ masters: [first], ...change });
+      const spec = await labSpec({ masters: [first], ...change });
       const assets = await renderValidNow(join(directory, "assets"));
       const network = stack.use(await makeNodeNetwork([first.privateIP]));
-      const member = stack.use(await EtcdMember.make(plan, first.nodeName, assets, network));
+      const member = stack.use(await EtcdMember.make(spec, first.nodeName, assets, network));
       await member.start();
-      return new EtcdSite(directory, plan, member, stack);
+      return new EtcdSite(directory, spec, member, stack);
     } catch (error) {
       await stack.disposeAsync();
       throw error;

@@ -1,7 +1,7 @@
 import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoRandom } from "../../../src/adapters/deno_random.ts";
 import { bundleSecrets, type SecretSources } from "../../../src/runs/bundle.ts";
-import type { ClusterPlan } from "../../../src/plan/plan.ts";
+import type { ClusterSpec } from "../../../src/spec/spec.ts";
 
 /** A file that the pki step installs. */
 export interface InstalledFile {
@@ -27,14 +27,14 @@ export function assetsIn(directory: string): SecretSources["assets"] {
  * @param assets the directory of rendered assets
  */
 export async function installedSecrets(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   nodeName: string,
   assets: string,
 ): Promise<InstalledFile[]> {
-  const node = plan.nodes.find(({ node }) => node.nodeName === nodeName);
+  const node = spec.nodes.find(({ node }) => node.nodeName === nodeName);
   if (node === undefined) throw new Error(`no node "${nodeName}"`);
   const ports = { clock: denoClock, random: denoRandom };
-  const bundle = await bundleSecrets(plan, node.secrets, {
+  const bundle = await bundleSecrets(spec, node.secrets, {
     assets: assetsIn(assets),
     ports,
     credentials: new Map(),

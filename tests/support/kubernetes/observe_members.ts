@@ -3,18 +3,18 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readStateScript } from "../../../src/assets/templates.ts";
 import { observeNodes } from "../../../src/cluster/observe.ts";
 import { statusFacts, type StatusObservation } from "../../../src/cluster/status.ts";
-import type { ClusterPlan } from "../../../src/plan/plan.ts";
 import type { SshConnection } from "../../../src/ports.ts";
+import type { ClusterSpec } from "../../../src/spec/spec.ts";
 
 /** Reads what `hakube status` reads, with the real `lib/sessions/state.sh`. @param connections to the first masters */
 export async function observeMembers(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   connections: readonly SshConnection[],
 ): Promise<StatusObservation> {
-  const nodes = plan.definition.masters.slice(0, connections.length);
+  const nodes = spec.definition.masters.slice(0, connections.length);
   return await observeNodes({
     clock: denoClock,
-    plan,
+    spec,
     nodes,
     program: await readStateScript(denoFiles),
     concurrency: 1,

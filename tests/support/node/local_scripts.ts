@@ -5,9 +5,9 @@ import { operationValuesFile, scriptRenderer } from "../../../src/assets/render_
 import { readLibrary } from "../../../src/assets/scripts/library.ts";
 import { shellFunctions } from "../../../src/assets/scripts/shell_functions.ts";
 import type { Templates } from "../../../src/assets/templates.ts";
-import type { OperationName } from "../../../src/plan/operations.ts";
-import type { ClusterPlan, NodePlan } from "../../../src/plan/plan.ts";
 import { quoteForShell } from "../../../src/quote_for_shell.ts";
+import type { OperationName } from "../../../src/spec/scripts.ts";
+import type { ClusterSpec, NodeSpec } from "../../../src/spec/spec.ts";
 import { outputOf } from "../run_program.ts";
 
 /** Scripts for tests that call single functions. They load the library from this repository, so one file is enough. */
@@ -25,18 +25,18 @@ if [[ " $* " == *" eval "* ]]; then eval() { unset -f eval; eval "$@"; }; fi`;
 
 /** Renders boot scripts. */
 export function bootRenderer(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   templates: Templates,
-): (node: NodePlan, loginPublicKey: string) => string {
-  const renderer = scriptRenderer(plan, templates);
+): (node: NodeSpec, loginPublicKey: string) => string {
+  const renderer = scriptRenderer(spec, templates);
   return (node, key) => withLocalLibrary(renderer.bootScript(node, key));
 }
 
-export type OperationRenderer = (operation: OperationName, node: NodePlan) => string;
+export type OperationRenderer = (operation: OperationName, node: NodeSpec) => string;
 
 /** Renders scripts that behave as with `--operation`. */
-export function operationRenderer(plan: ClusterPlan, templates: Templates): OperationRenderer {
-  const renderer = scriptRenderer(plan, templates);
+export function operationRenderer(spec: ClusterSpec, templates: Templates): OperationRenderer {
+  const renderer = scriptRenderer(spec, templates);
   const values = renderer.sharedFiles.get(operationValuesFile);
   return (operation, node) =>
     withLocalLibrary(renderer.bootScript(node, ""))

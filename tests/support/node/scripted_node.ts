@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import type { ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
-import type { OperationName } from "../../../src/plan/operations.ts";
-import type { NodePlan } from "../../../src/plan/plan.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import type { OperationName } from "../../../src/spec/scripts.ts";
+import type { NodeSpec } from "../../../src/spec/spec.ts";
 import { bootRenderer, operationRenderer, withChange } from "./local_scripts.ts";
-import { planSample } from "../rendered_samples.ts";
+import { sampleSpec } from "../rendered_samples.ts";
 import type { ProgramResult } from "../run_program.ts";
 import { makeNodeNamespace, type NodeNamespace } from "./node_namespace.ts";
 
@@ -21,7 +21,7 @@ export const printMember = `print_member() { # NAME PEER-URL LEARNER
 
 /** The first master or worker of the sample `ha`. Tests call single functions of its scripts. */
 export class ScriptedNode implements AsyncDisposable {
-  private constructor(readonly plan: NodePlan, readonly node: NodeNamespace) {}
+  private constructor(readonly spec: NodeSpec, readonly node: NodeNamespace) {}
 
   /** @param operation the script to render; by default the boot script */
   static async make(
@@ -29,15 +29,15 @@ export class ScriptedNode implements AsyncDisposable {
     role: "master" | "worker" = "master",
     change?: (definition: ClusterDefinition) => ClusterDefinition,
   ): Promise<ScriptedNode> {
-    const sample = await planSample("ha");
-    const plan = change ? planCluster(change(sample.definition)) : sample;
-    const nodePlan = plan.nodes.find(({ node }) => node.role === role);
-    assert.ok(nodePlan);
+    const sample = await sampleSpec("ha");
+    const spec = change ? clusterSpec(change(sample.definition)) : sample;
+    const nodeSpec = spec.nodes.find(({ node }) => node.role === role);
+    assert.ok(nodeSpec);
     const templates = await readTemplates(denoFiles);
     const text = operation === undefined
-      ? bootRenderer(plan, templates)(nodePlan, "ssh-ed25519 AAAA test")
-      : operationRenderer(plan, templates)(operation, nodePlan);
-    const scriptedNode = new ScriptedNode(nodePlan, await makeNodeNamespace());
+      ? bootRenderer(spec, templates)(nodeSpec, "ssh-ed25519 AAAA test")
+      : operationRenderer(spec, templates)(operation, nodeSpec);
+    const scriptedNode = new ScriptedNode(nodeSpec, await makeNodeNamespace());
     await scriptedNode.write(script, text);
     return scriptedNode;
   }

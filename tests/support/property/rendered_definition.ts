@@ -7,12 +7,12 @@ import {
 import type { DefinitionDeps } from "../../../src/definition/definition_deps.ts";
 import { parseDefinition } from "../../../src/definition/parse_definition.ts";
 import { DefinitionError } from "../../../src/errors.ts";
-import type { ClusterPlan } from "../../../src/plan/plan.ts";
 import { checkIds } from "../../../src/preflight/preflight_checks.ts";
-import { checkMergedSettings } from "../../../src/plan/check_merged_settings.ts";
-import { knownNetworks } from "../../../src/plan/network/network_providers.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { releaseCatalog } from "../../../src/plan/release_catalog.ts";
+import { checkMergedSettings } from "../../../src/spec/check_merged_settings.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import { knownNetworks } from "../../../src/spec/network/network_providers.ts";
+import { releaseCatalog } from "../../../src/spec/release_catalog.ts";
+import type { ClusterSpec } from "../../../src/spec/spec.ts";
 import { bootRenderer } from "../node/local_scripts.ts";
 import { hookTexts, type WrittenDefinition } from "./valid_definitions.ts";
 
@@ -39,8 +39,8 @@ const deps: DefinitionDeps = {
 };
 
 /** @param text JSON or YAML. @throws DefinitionError */
-export function parsePlan(text: string): ClusterPlan {
-  return planCluster(checkText(text).definition);
+export function parseSpec(text: string): ClusterSpec {
+  return clusterSpec(checkText(text).definition);
 }
 
 /** @param text JSON or YAML. @throws DefinitionError */
@@ -49,9 +49,9 @@ export function checkText(text: string): CheckedDefinition {
 }
 
 /** @throws Error with all problems when the definition is invalid */
-export function createPlan(written: WrittenDefinition): ClusterPlan {
+export function createSpec(written: WrittenDefinition): ClusterSpec {
   try {
-    return parsePlan(JSON.stringify(written, null, 1));
+    return parseSpec(JSON.stringify(written, null, 1));
   } catch (error) {
     if (!(error instanceof DefinitionError)) throw error;
     throw new Error(error.problems.map(({ message }) => message).join("\n"), { cause: error });
@@ -59,9 +59,9 @@ export function createPlan(written: WrittenDefinition): ClusterPlan {
 }
 
 /** The boot scripts by node name. */
-export function renderScripts(plan: ClusterPlan): Map<string, string> {
-  const renderScript = bootRenderer(plan, templates);
+export function renderScripts(spec: ClusterSpec): Map<string, string> {
+  const renderScript = bootRenderer(spec, templates);
   return new Map(
-    plan.nodes.map((node) => [node.node.nodeName, renderScript(node, "ssh-ed25519 AAAA hakube")]),
+    spec.nodes.map((node) => [node.node.nodeName, renderScript(node, "ssh-ed25519 AAAA hakube")]),
   );
 }

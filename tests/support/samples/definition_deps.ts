@@ -1,6 +1,6 @@
 import type { DefinitionDeps, KnownNetwork } from "../../../src/definition/definition_deps.ts";
 import { isHookPath } from "../../../src/definition/hook_references.ts";
-import { checkMergedSettings } from "../../../src/plan/check_merged_settings.ts";
+import { checkMergedSettings } from "../../../src/spec/check_merged_settings.ts";
 import { knownReleases } from "./known_releases.ts";
 
 /**

@@ -5,7 +5,7 @@ import { type JsonPath, valueAt } from "../../../src/definition/json_path.ts";
 import { type FileUse, fileUseOf } from "../../../src/definition/keys/file_key.ts";
 import { notesOf } from "../../../src/definition/keys/key.ts";
 import { formsAt, formsOf, innerSchema } from "../../../src/definition/keys/schema_at.ts";
-import { releaseCatalog } from "../../../src/plan/release_catalog.ts";
+import { releaseCatalog } from "../../../src/spec/release_catalog.ts";
 import { siteCA } from "./site_ca.ts";
 import { validHostKey } from "../fakes/valid_definition.ts";
 

@@ -6,15 +6,15 @@ import { statusFacts, type StatusObservation } from "../../../src/cluster/status
 import { allNodes, type NodeDefinition } from "../../../src/definition/cluster_definition.ts";
 import { type StateAnswer, stateAnswers } from "../../../src/cluster/facts/state_protocol.ts";
 import type { ConnectionError } from "../../../src/errors.ts";
-import type { ClusterPlan } from "../../../src/plan/plan.ts";
+import type { ClusterSpec } from "../../../src/spec/spec.ts";
 import { apiList, nodeJson, podJson } from "./api_lists.ts";
 import { certificateEnding } from "./node_certificate.ts";
 
 type Answer = StateAnswer<"status">;
 
 /** The answer of `lib/sessions/state.sh` on a master of a healthy cluster. */
-export function healthyAnswer(plan: ClusterPlan, nodeName: string): Answer {
-  const { definition } = plan;
+export function healthyAnswer(spec: ClusterSpec, nodeName: string): Answer {
+  const { definition } = spec;
   const { masters, kubernetesVersion, etcdVersion, containerdVersion } = definition;
   const { host, port } = definition.masterLoadBalancerAddress;
   const own = masters.findIndex((master) => master.nodeName === nodeName);
@@ -69,14 +69,14 @@ export function healthyAnswer(plan: ClusterPlan, nodeName: string): Answer {
           return nodeJson(nodeName, { address, version: kubernetesVersion, taints, annotations });
         }),
       ),
-      pods: apiList(systemPods(plan)),
+      pods: apiList(systemPods(spec)),
       podRefusals: "",
     },
   };
 }
 
 /** The pods of the control plane and of CoreDNS, in JSON. */
-export function systemPods({ definition }: ClusterPlan): string[] {
+export function systemPods({ definition }: ClusterSpec): string[] {
   return [
     ...definition.masters.flatMap(({ nodeName }) =>
       ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
@@ -88,7 +88,7 @@ export function systemPods({ definition }: ClusterPlan): string[] {
 }
 
 /** The answer to `network_pods` in a healthy cluster with flannel. */
-export function healthyNetworkPods({ nodes }: ClusterPlan): { pods: string } {
+export function healthyNetworkPods({ nodes }: ClusterSpec): { pods: string } {
   const rows = nodes.map(({ node: { nodeName, privateIP } }, index) => ({
     cells: [`kube-flannel-ds-${10000 + index}`, "1/1", "Running", "0", "5m", privateIP, nodeName],
   }));
@@ -109,13 +109,13 @@ function encodeAndDecode(answer: Answer): Answer {
  * @param change returns another answer for a master, or undefined: hakube cannot reach it, because of `failure`
  */
 export function observedMasters(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   change: (answer: Answer, nodeName: string) => Answer | undefined = (answer) => answer,
   failure?: ConnectionError,
 ): StatusObservation {
   const failures = new Map<string, ConnectionError>();
-  const answers = plan.definition.masters.flatMap((node): [NodeDefinition, Answer][] => {
-    const answer = change(healthyAnswer(plan, node.nodeName), node.nodeName);
+  const answers = spec.definition.masters.flatMap((node): [NodeDefinition, Answer][] => {
+    const answer = change(healthyAnswer(spec, node.nodeName), node.nodeName);
     if (answer !== undefined) return [[node, encodeAndDecode(answer)]];
     if (failure === undefined) throw new Error("the failure is missing");
     failures.set(node.nodeName, failure);

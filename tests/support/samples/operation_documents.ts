@@ -18,7 +18,7 @@ import { planDefrag } from "../../../src/operations/etcd/defrag.ts";
 import { recoveryFields } from "../../../src/operations/etcd/recover.ts";
 import { restoreFields } from "../../../src/operations/etcd/restore_plan.ts";
 import { installPlanFields } from "../../../src/operations/install/install_plan.ts";
-import { planReboot, rebootChange } from "../../../src/operations/reboot.ts";
+import { planReboot, rebootPlan } from "../../../src/operations/reboot.ts";
 import { renewalPlan } from "../../../src/operations/renew/renew.ts";
 import { destructionFields } from "../../../src/operations/reset/destroy.ts";
 import { planReset } from "../../../src/operations/reset/plan_reset.ts";
@@ -27,7 +27,7 @@ import { sshKeysPlan } from "../../../src/operations/rotate/rotate_ssh_keys.ts";
 import { planUpgrade } from "../../../src/operations/upgrade/plan_upgrade.ts";
 import { verifyPlan } from "../../../src/operations/verify/verify.ts";
 import { VerifyFindings } from "../../../src/operations/verify/verify_report.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { FakeTerminal } from "../fakes/fake_terminal.ts";
 import { guardedMembers } from "../fakes/guard_table.ts";
 import { MemoryFiles } from "../fakes/memory_files.ts";
@@ -63,7 +63,7 @@ export async function operationDocuments(): Promise<string[]> {
     printed({
       kind: "DefragPlan",
       clusterName,
-      ...planDefrag(masters, knownOr(observedMasters(planCluster(definition)).etcd, [])),
+      ...planDefrag(masters, knownOr(observedMasters(clusterSpec(definition)).etcd, [])),
     }),
     printed(rebooting(undefined)),
     printed(rebooting("apt-get update")),
@@ -86,14 +86,14 @@ function printed(fields: DocumentFields<JsonDocument>): string {
 
 /** The status of a healthy cluster, of one with an unreachable master, and of one whose etcd does not answer. */
 function statuses(): string[] {
-  const plan = planCluster(definition);
+  const spec = clusterSpec(definition);
   const noAnswer = { members: "", health: "", statuses: "", listening: "" };
   return [
-    observedMasters(plan),
-    observedMasters(plan, (answer, name) => name === "m2" ? undefined : answer, unreached),
-    observedMasters(plan, (answer) => ({ ...answer, etcd: noAnswer })),
+    observedMasters(spec),
+    observedMasters(spec, (answer, name) => name === "m2" ? undefined : answer, unreached),
+    observedMasters(spec, (answer) => ({ ...answer, etcd: noAnswer })),
   ].map((observations) =>
-    printed({ kind: "ClusterStatus", ...checkCluster(observations, { plan, now }) })
+    printed({ kind: "ClusterStatus", ...checkCluster(observations, { spec, now }) })
   );
 }
 
@@ -105,7 +105,7 @@ function installation() {
     returning: undefined,
   } as const;
   const seen = { bootstrap, inProgress: ["m1"], changed: ["w0"], joiningMasters: [] };
-  return installPlanFields(planCluster(definition), masters, seen, "assets");
+  return installPlanFields(clusterSpec(definition), masters, seen, "assets");
 }
 
 function damagedCertificates() {
@@ -195,7 +195,7 @@ function restore(record: SnapshotRecord | undefined) {
 
 function recovery(resumes: boolean) {
   const cluster = {
-    plan: planCluster(definition),
+    spec: clusterSpec(definition),
     runs: { nodes: new Map([["m0", {}], ["m1", {}]]) },
   };
   const revisions = new Map([["m0", 5n], ["m1", 6n]]);
@@ -213,7 +213,7 @@ function rebooting(command: string | undefined) {
     request,
     now,
   );
-  return rebootChange(definition, plan, "m0", request, plainControls).document;
+  return rebootPlan(definition, plan, "m0", request, plainControls).document;
 }
 
 function leaving() {

@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { nodePaths } from "../../../src/plan/node_paths.ts";
+import { nodePaths } from "../../../src/spec/node_paths.ts";
 import { makeNodeNetwork, type NodeNetwork } from "../node/node_network.ts";
 import { outputOf } from "../run_program.ts";
 import { type LineProgram, startLineProgram } from "../line_program.ts";

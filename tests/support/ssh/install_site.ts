@@ -4,11 +4,11 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { denoRandom } from "../../../src/adapters/deno_random.ts";
 import { renderAssets } from "../../../src/assets/render_assets.ts";
 import { scriptRenderer } from "../../../src/assets/render_script.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import type { ClusterSpec } from "../../../src/spec/spec.ts";
 import { loadDefinition } from "../../../src/workspace/load_definition.ts";
 import { checkIds } from "../../../src/preflight/preflight_checks.ts";
 import { mapLimit } from "../../../src/concurrency.ts";
-import type { ClusterPlan } from "../../../src/plan/plan.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
 import { makeNodeNamespace, type NodeNamespace } from "../node/node_namespace.ts";
 import { makeKey, startSshd, type TestSshd } from "./sshd.ts";
 import { testTemplates } from "./test_templates.ts";
@@ -36,20 +36,20 @@ export interface SiteOptions {
  */
 export class InstallSite extends ProcessRig implements AsyncDisposable {
   readonly nodes: readonly SiteNode[];
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   readonly #sshd: TestSshd;
   /** Everything to clean up with the site. */
   readonly #resources: AsyncDisposableStack;
 
   private constructor(
     nodes: readonly SiteNode[],
-    plan: ClusterPlan,
+    spec: ClusterSpec,
     sshd: TestSshd,
     resources: AsyncDisposableStack,
   ) {
     super(sshd.directory);
     this.nodes = nodes;
-    this.plan = plan;
+    this.spec = spec;
     this.#sshd = sshd;
     this.#resources = resources;
   }
@@ -63,14 +63,14 @@ export class InstallSite extends ProcessRig implements AsyncDisposable {
     await authorize(sshd, publicKey);
     const names = nodeNames(options);
     await writeDefinition(sshd, names);
-    const plan = await renderTestAssets(sshd.directory);
+    const spec = await renderTestAssets(sshd.directory);
     // Create several at a time, because each waits for its process to start.
     const nodes = await mapLimit(names, 8, async (name, index) => {
       const node = await makeNode(sshd, name, index);
       resources.use(node.namespace);
       return node;
     });
-    return new InstallSite(nodes, plan, sshd, resources.move());
+    return new InstallSite(nodes, spec, sshd, resources.move());
   }
 
   get port(): number {
@@ -166,17 +166,17 @@ async function writeDefinition(sshd: TestSshd, names: readonly string[]): Promis
 }
 
 /** Does the same as `hakube render`, but with the small boot script for tests. */
-export async function renderTestAssets(directory: string): Promise<ClusterPlan> {
+export async function renderTestAssets(directory: string): Promise<ClusterSpec> {
   const path = `${directory}/cluster.json`;
   const noInput = () => Promise.resolve(new Uint8Array());
   const { definition } = await loadDefinition(path, ports, noInput, { allowTwoMasters: false });
-  const plan = planCluster(definition);
-  const renderer = scriptRenderer(plan, await testTemplates());
-  await renderAssets(plan, renderer, `${directory}/assets`, ports, {
+  const spec = clusterSpec(definition);
+  const renderer = scriptRenderer(spec, await testTemplates());
+  await renderAssets(spec, renderer, `${directory}/assets`, ports, {
     overwriteSecrets: false,
     destroyCluster: undefined,
     overwriteScripts: true,
     prune: false,
   });
-  return plan;
+  return spec;
 }

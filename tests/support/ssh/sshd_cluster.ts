@@ -8,10 +8,10 @@ import { scriptRenderer } from "../../../src/assets/render_script.ts";
 import { RunnableScripts } from "../../../src/assets/scripts/runnable_scripts.ts";
 import { allNodes, type ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
 import type { NodeOutcome, ProgressEvent } from "../../../src/runs/run_events.ts";
+import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
+import { type ClusterSpec, sshKeyPath } from "../../../src/spec/spec.ts";
 import { BuiltInConnector } from "../../../src/ssh/built_in_connector.ts";
 import { mapLimit } from "../../../src/concurrency.ts";
-import { planCluster } from "../../../src/plan/plan_cluster.ts";
-import { type ClusterPlan, sshKeyPath } from "../../../src/plan/plan.ts";
 import { PlannedInstallation } from "../in_process/planned_installation.ts";
 import { resolvedDefinition, resolvedNode } from "../samples/resolved_definition.ts";
 import { noTerminal } from "../fakes/typing_prompter.ts";
@@ -43,12 +43,12 @@ export interface TestInstallResult {
 
 /** Several nodes behind one sshd, and assets for them with a small boot script. */
 export class SshdCluster implements AsyncDisposable {
-  readonly plan: ClusterPlan;
+  readonly spec: ClusterSpec;
   readonly nodes = new Map<string, NodeNamespace>();
   readonly #sshd: TestSshd;
 
   private constructor(definition: ClusterDefinition, sshd: TestSshd) {
-    this.plan = planCluster(definition);
+    this.spec = clusterSpec(definition);
     this.#sshd = sshd;
   }
 
@@ -60,7 +60,7 @@ export class SshdCluster implements AsyncDisposable {
       await cluster.render();
       // Create several at a time, because each waits for its process to start.
       await mapLimit(
-        allNodes(cluster.plan.definition),
+        allNodes(cluster.spec.definition),
         8,
         ({ nodeName }) => cluster.#add(nodeName),
       );
@@ -72,7 +72,7 @@ export class SshdCluster implements AsyncDisposable {
   }
 
   get names(): string[] {
-    return this.plan.nodes.map(({ node: { nodeName } }) => nodeName);
+    return this.spec.nodes.map(({ node: { nodeName } }) => nodeName);
   }
 
   get assets(): string {
@@ -85,8 +85,8 @@ export class SshdCluster implements AsyncDisposable {
 
   /** @param suffix text to append to every script */
   async render(suffix = ""): Promise<void> {
-    const renderer = scriptRenderer(this.plan, withoutKubernetes(await testTemplates(suffix)));
-    await renderAssets(this.plan, renderer, this.assets, ports, {
+    const renderer = scriptRenderer(this.spec, withoutKubernetes(await testTemplates(suffix)));
+    await renderAssets(this.spec, renderer, this.assets, ports, {
       overwriteSecrets: false,
       destroyCluster: undefined,
       overwriteScripts: true,
@@ -183,14 +183,14 @@ export class SshdCluster implements AsyncDisposable {
     const never = new AbortController().signal;
     const { nodes = this.names, stop = never, leave = never, startedBy = "ann@admin" } = options;
     const login = await this.#login();
-    const assets = await checkAssets(this.plan, this.assets, { files }, { allowEdited: false });
+    const assets = await checkAssets(this.spec, this.assets, { files }, { allowEdited: false });
     return await PlannedInstallation.open({
-      plan: this.plan,
+      spec: this.spec,
       assets,
       ports,
-      nodes: allNodes(this.plan.definition).filter(({ nodeName }) => nodes.includes(nodeName)),
+      nodes: allNodes(this.spec.definition).filter(({ nodeName }) => nodes.includes(nodeName)),
       connect: (node) => login.connect(node),
-      scripts: new RunnableScripts(this.plan, assets, await testTemplates(), "assets"),
+      scripts: new RunnableScripts(this.spec, assets, await testTemplates(), "assets"),
       launcher: launcherText,
       runner: "setsid",
       concurrency: options.concurrency ?? 50,
@@ -225,11 +225,11 @@ export class SshdCluster implements AsyncDisposable {
   }
 
   #keyPath(name: string): string {
-    return `${this.assets}/${sshKeyPath(this.plan.definition, name)}`;
+    return `${this.assets}/${sshKeyPath(this.spec.definition, name)}`;
   }
 
   #login(): Promise<BuiltInConnector> {
-    return BuiltInConnector.prepare(allNodes(this.plan.definition), {
+    return BuiltInConnector.prepare(allNodes(this.spec.definition), {
       ports: { ...ports, ssh: new Ssh2({ agentSocket: undefined }) },
       home: this.#sshd.directory,
       environment: () => undefined,

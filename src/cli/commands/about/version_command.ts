@@ -38,7 +38,7 @@ async function showVersion(
     } else terminal.out(safeDocument(licenses));
     return;
   }
-  const { releaseCatalog } = await import("../../../plan/release_catalog.ts");
+  const { releaseCatalog } = await import("../../../spec/release_catalog.ts");
   const versions = {
     hakube: hakubeVersion,
     kubernetes: releaseCatalog.minors,

@@ -30,7 +30,7 @@ export function addKnownHostsCommand(program: Program, context: CommandContext):
       const { forgetHostKeys } = await import("../../../ssh/known_hosts.ts");
       const options = command.optsWithGlobals();
       const host = await findHost(
-        (await openFiles(path, options, context)).plan.definition,
+        (await openFiles(path, options, context)).spec.definition,
         name,
         context,
       );

@@ -94,7 +94,7 @@ async function runKubeconfig(
     import("../../../assets/kubeconfig.ts"),
   ]);
   const cluster = await openAssets(path, options, context);
-  const { plan: { definition }, assets } = cluster;
+  const { spec: { definition }, assets } = cluster;
   const kubeconfig = await createKubeconfig(assets, {
     clusterName: definition.clusterName,
     server: server ?? defaultServer(definition),

@@ -19,9 +19,9 @@ export async function runTunnel(
   context: CommandContext,
 ): Promise<void> {
   const { files, clock, listen } = context.ports;
-  const { plan } = await openFiles(path, options, context);
-  const { masters } = plan.definition;
-  await using reached = await reachNodes(plan, masters, options, context);
+  const { spec } = await openFiles(path, options, context);
+  const { masters } = spec.definition;
+  await using reached = await reachNodes(spec, masters, options, context);
   const ended = new AbortController();
   using resources = new DisposableStack();
   resources.defer(() => ended.abort());
@@ -39,7 +39,7 @@ export async function runTunnel(
   resources.use(await listen(options.port, (client) => tunnel.accept(client)));
   resources.defer(context.onInterrupt(() => ended.abort()));
   await tunnel.run().catch(async (error: unknown) => {
-    if (error instanceof PreconditionError) await assertReachedCluster(plan, masters, reached);
+    if (error instanceof PreconditionError) await assertReachedCluster(spec, masters, reached);
     throw error;
   });
 }

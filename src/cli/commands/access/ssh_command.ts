@@ -21,9 +21,9 @@ export function addSshCommand(program: Program, context: CommandContext): void {
       const { openFiles } = await import("../../session/open_files.ts");
       const { reachNodes } = await import("../../session/reach_nodes.ts");
       const options = command.optsWithGlobals();
-      const { plan } = await openFiles(path, options, context);
-      const node = selectNode(plan, name);
-      await using access = await reachNodes(plan, [node], options, context);
+      const { spec } = await openFiles(path, options, context);
+      const node = selectNode(spec, name);
+      await using access = await reachNodes(spec, [node], options, context);
       await using connection = await access.connect(node);
       // Like ssh, join the words and let the shell on the node split them.
       const exit = await connection.interactive(words.length === 0 ? undefined : words.join(" "));

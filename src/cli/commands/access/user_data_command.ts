@@ -61,12 +61,12 @@ async function runUserData(
     import("../../../runs/user_data.ts"),
     import("../../../workspace/secrets/user_secrets.ts"),
   ]);
-  const { plan, assets } = await openAssets(path, options, context);
-  assertAutoscaling(plan.definition);
-  warnWithoutRecord(path, { plan, assets }, options, terminal);
-  const secrets = await readUserSecrets(plan.definition, path, context);
+  const { spec, assets } = await openAssets(path, options, context);
+  assertAutoscaling(spec.definition);
+  warnWithoutRecord(path, { spec, assets }, options, terminal);
+  const secrets = await readUserSecrets(spec.definition, path, context);
   const { text, expires, compressedSize } = await createUserData(
-    plan,
+    spec,
     ttlHours,
     { ...secrets, assets, ports },
     options.short,
@@ -75,7 +75,7 @@ async function runUserData(
     compressedSize > userDataLimits.ec2 && !options.short,
     `${kibibytes(compressedSize)} after gzip, but EC2 accepts only 16 KiB`,
   ], [
-    Buffer.byteLength(text) > userDataLimits.hetzner && !isForEc2(plan.definition),
+    Buffer.byteLength(text) > userDataLimits.hetzner && !isForEc2(spec.definition),
     `${kibibytes(Buffer.byteLength(text))}, but Hetzner accepts only 32 KiB${
       options.short ? "" : "; try --short"
     }`,

@@ -10,11 +10,11 @@ import type {
 import { textFormats } from "../../../definition/text_formats.ts";
 import { downloadPinned } from "../../../download/addon_file.ts";
 import { ConnectionError, UsageError } from "../../../errors.ts";
-import { planCluster } from "../../../plan/plan_cluster.ts";
-import { downloads } from "../../../plan/sources/planned_sources.ts";
-import { toYaml } from "../../../plan/yaml_documents.ts";
 import type { UserSecrets } from "../../../runs/bundle.ts";
 import { createSecretMask } from "../../../runs/secret_mask.ts";
+import { clusterSpec } from "../../../spec/cluster_spec.ts";
+import { downloads } from "../../../spec/sources/needed_sources.ts";
+import { toYaml } from "../../../spec/yaml_documents.ts";
 import { quote } from "../../../text.ts";
 import { decodeText } from "../../../formats/decode_text.ts";
 import { withRoute } from "../../session/download_route.ts";
@@ -123,7 +123,7 @@ export class AddonRenderer implements AsyncDisposable {
     for (const machine of this.#machines) {
       try {
         const access = this.#resources.use(
-          await reachNodes(planCluster(this.definition), [machine], this.options, context),
+          await reachNodes(clusterSpec(this.definition), [machine], this.options, context),
         );
         const connection = this.#resources.use(await access.connect(machine));
         return this.#resources.use(

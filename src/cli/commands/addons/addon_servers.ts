@@ -11,7 +11,7 @@ import { deprecationNotice } from "../../../download/charts.ts";
 import { computerCAHint, DownloadError } from "../../../download/download_error.ts";
 import { Servers } from "../../../download/servers.ts";
 import { PreconditionError } from "../../../errors.ts";
-import { type AddonDownload, addonDownload } from "../../../plan/addons/addon_downloads.ts";
+import { type AddonDownload, addonDownload } from "../../../spec/addons/addon_downloads.ts";
 import type { InputFile } from "../../../workspace/inputs/input_files.ts";
 import { warn } from "../../output/terminal.ts";
 import { decodeText } from "../../../formats/decode_text.ts";

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { noChecksum } from "../../../definition/addons/unpinned.ts";
 import type { NewValue } from "../../../definition/edit/edit_definition.ts";
 import { jsonDocument } from "../../../json_document.ts";
+import { clusterSpec } from "../../../spec/cluster_spec.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { ClusterFlags } from "../../options.ts";
 import { printDocument, warn } from "../../output/terminal.ts";
@@ -11,7 +12,6 @@ import { readManifest } from "../../../assets/manifest.ts";
 import { readAddonFiles } from "../../../assets/rendered_inputs.ts";
 import { addonFileNames, hasSameDownload } from "../../../assets/scripts/addon_files.ts";
 import type { Addon, ClusterDefinition } from "../../../definition/cluster_definition.ts";
-import { planCluster } from "../../../plan/plan_cluster.ts";
 
 const pinShape = z.object({
   name: z.string().describe("Name of the add-on."),
@@ -69,8 +69,8 @@ async function warnIfReplaced(
   const manifest = await readManifest(files, assetsDir);
   const rendered = await readAddonFiles(addon.name, manifest, assetsDir, files);
   const settings = new TextDecoder().decode(rendered.get(addonFileNames.settings));
-  // With a pack, the plan has other URLs than the definition.
-  if (!hasSameDownload(settings, planCluster(definition).definition, addon)) return;
+  // With a pack, the spec has other URLs than the definition.
+  if (!hasSameDownload(settings, clusterSpec(definition).definition, addon)) return;
   warn(
     context.terminal,
     `${addon.name} has another checksum, but the same version and URL as in the last render; ` +

@@ -3,8 +3,8 @@
 import { type CommandUnknownOpts, Option } from "@commander-js/extra-typings";
 import { join } from "node:path";
 import type { RenderReport } from "../../../assets/render_assets.ts";
-import { assetPaths } from "../../../plan/plan.ts";
 import { safe, safeLines } from "../../../safe_text.ts";
+import { assetPaths } from "../../../spec/spec.ts";
 import { formatCount } from "../../../text.ts";
 import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";

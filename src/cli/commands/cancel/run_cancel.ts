@@ -1,9 +1,9 @@
 import { z } from "zod";
 import { selectNodes } from "../../../cluster/select_nodes.ts";
+import { ask } from "../../../operations/plan.ts";
 import { formatCount } from "../../../text.ts";
 import { exitCodes } from "../../../errors.ts";
 import { jsonDocument } from "../../../json_document.ts";
-import { ask } from "../../../operations/change.ts";
 import {
   cancelRun,
   findRuns,
@@ -20,7 +20,7 @@ import { safe } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
 import { printDocument } from "../../output/terminal.ts";
-import { confirmChange } from "../../session/confirm.ts";
+import { confirmPlan } from "../../session/confirm.ts";
 import { openFiles } from "../../session/open_files.ts";
 import { reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 
@@ -40,15 +40,15 @@ export async function runCancel(
   context: CommandContext,
 ): Promise<number> {
   const { terminal } = context;
-  const { plan } = await openFiles(path, { ...options, allowTwoMasters: true }, context);
-  const nodes = selectNodes(plan, options.node ?? []);
-  await using access = await reachNodes(plan, nodes, options, context);
+  const { spec } = await openFiles(path, { ...options, allowTwoMasters: true }, context);
+  const nodes = selectNodes(spec, options.node ?? []);
+  await using access = await reachNodes(spec, nodes, options, context);
   await using connected = await connectNodes(nodes, access);
   const { assets } = access;
   const caSha256 = assets === undefined ? [] : await readCADigests(assets);
   const busy = [...connected.nodes].filter(([, { greeting }]) => greeting.run !== null);
   const greetings = busy.map(([name, { greeting }]) => [name, greeting] as const);
-  if (caSha256.length > 0) assertSameCluster(greetings, { ...plan.definition, caSha256 });
+  if (caSha256.length > 0) assertSameCluster(greetings, { ...spec.definition, caSha256 });
 
   const runs = await stopRuns(await findRuns(nodes, connected), connected, options, context);
   if (options.json) {
@@ -74,7 +74,7 @@ async function stopRuns(
   const count = runs.map(report).filter(({ state }) => state === "running").length;
   if (runs.length === 0) say("no script is running");
   if (count === 0 || dryRun) return runs;
-  await confirmChange(ask(`Stop ${formatCount(count, "script")}?`), "", { yes }, context);
+  await confirmPlan(ask(`Stop ${formatCount(count, "script")}?`), "", { yes }, context);
   say("waiting until each script reaches a safe point; then you can continue with its command");
   return await Promise.all(runs.map(async (run) => {
     const node = run.state === "running" ? nodes.get(run.node) : undefined;

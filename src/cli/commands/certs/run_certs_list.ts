@@ -48,13 +48,13 @@ export async function runCertsList(
   const { ports, terminal, setExitCode } = context;
   const cluster = await openAssets(path, options, context);
   if (!options.json && !options.quiet) reportProblems(path, cluster.warnings, terminal);
-  const nodes = selectNodes(cluster.plan, names);
+  const nodes = selectNodes(cluster.spec, names);
   warnWithoutRecord(path, cluster, options, terminal);
   const results = await queryCertificates(cluster, nodes, options, context);
   const now = ports.clock.now();
   const list = certificateList(
     [
-      ...await listAssetCertificates(cluster.plan, cluster.assets, now),
+      ...await listAssetCertificates(cluster.spec, cluster.assets, now),
       ...listNodeCertificates(namesOf(nodes), results, now),
     ],
     results.failures,
@@ -80,9 +80,9 @@ async function queryCertificates(
   if (cluster.assets.clusterRecord === undefined) {
     return { answers: new Map(), failures: new Map() };
   }
-  await using access = await reachNodes(cluster.plan, nodes, options, context);
+  await using access = await reachNodes(cluster.spec, nodes, options, context);
   const facts = { answers: answersTo("nodes", "certificates") };
-  return await observeReached(cluster.plan, nodes, facts, access, context.ports);
+  return await observeReached(cluster.spec, nodes, facts, access, context.ports);
 }
 
 export type CertificateList = DocumentFields<typeof certificateListDocument>;

@@ -11,13 +11,13 @@ import {
 import { unchecked, uncheckedRule } from "../../../cluster/compare/setting_differences.ts";
 import { inEffect, type ObservedState } from "../../../cluster/facts/facts.ts";
 import { describeUnreadable, isUnreadable } from "../../../cluster/required_facts.ts";
-import { nodePaths } from "../../../plan/node_paths.ts";
 import type { UserSecrets } from "../../../runs/bundle.ts";
+import { nodePaths } from "../../../spec/node_paths.ts";
+import { type ClusterSpec, scriptPath, sshKeyPath } from "../../../spec/spec.ts";
 import { clusterArguments, exitCodeOf, withDefinition } from "../../output/error_report.ts";
 import { selectNodes } from "../../../cluster/select_nodes.ts";
 import { namesOf, type NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { exitCodes } from "../../../errors.ts";
-import { type ClusterPlan, scriptPath, sshKeyPath } from "../../../plan/plan.ts";
 import { readLastScript } from "../../../runs/read_log.ts";
 import { safe, safeLines } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
@@ -63,17 +63,17 @@ export async function runDiff(
   context: CommandContext,
 ): Promise<void> {
   const { ports, terminal } = context;
-  const { plan } = await openFiles(path, options, context);
-  const nodes = selectNodes(plan, names);
+  const { spec } = await openFiles(path, options, context);
+  const nodes = selectNodes(spec, names);
 
-  const renderScript = await assetScripts(plan, ports.files);
-  const preview = await previewRender(plan, renderScript, options.assetsDir, ports);
+  const renderScript = await assetScripts(spec, ports.files);
+  const preview = await previewRender(spec, renderScript, options.assetsDir, ports);
 
   const differences = options.against === "nodes"
-    ? await compareWithNodes(preview, plan, nodes, { ...options, path }, context)
-    : compareWithAssets(preview, plan, names.length === 0 ? undefined : nodes);
+    ? await compareWithNodes(preview, spec, nodes, { ...options, path }, context)
+    : compareWithAssets(preview, spec, names.length === 0 ? undefined : nodes);
 
-  const ownWords = wordsOfScripts(plan);
+  const ownWords = wordsOfScripts(spec);
   printDifferences(preview, differences, { ...options, ownWords }, terminal);
   const { results, inEffect = [] } = differences;
   const isDifferent = results.length + inEffect.length > 0 && options.exitCode;
@@ -83,16 +83,16 @@ export async function runDiff(
 /** @param nodes compare only the files of these nodes; undefined: all files */
 function compareWithAssets(
   { changes }: RenderPreview,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   nodes: readonly NodeDefinition[] | undefined,
 ): Differences {
-  const paths = nodes && new Set(nodes.flatMap((node) => assetsOfNode(plan, node)));
+  const paths = nodes && new Set(nodes.flatMap((node) => assetsOfNode(spec, node)));
   const selected = changes.filter(({ path }) => paths === undefined || paths.has(path));
   return { results: assetDifferences(selected), failed: [], exitCode: 0 };
 }
 
 /** Paths of the assets that a node gets, or that are used to log in to it. */
-function assetsOfNode({ definition, nodes }: ClusterPlan, { nodeName }: NodeDefinition): string[] {
+function assetsOfNode({ definition, nodes }: ClusterSpec, { nodeName }: NodeDefinition): string[] {
   const secrets = nodes.find(({ node }) => node.nodeName === nodeName)?.secrets ?? [];
   const sshKey = sshKeyPath(definition, nodeName);
   return [
@@ -106,19 +106,19 @@ function assetsOfNode({ definition, nodes }: ClusterPlan, { nodeName }: NodeDefi
 /** Compares the cluster with the definition. Unreachable nodes do not stop the comparison. */
 async function compareWithNodes(
   preview: RenderPreview,
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   nodes: readonly NodeDefinition[],
   options: DiffOptions & { readonly path: string },
   context: CommandContext,
 ): Promise<Differences> {
   // The masters know what the cluster stores.
-  const withMasters = [...new Set([...plan.definition.masters, ...nodes])];
-  await using access = await reachNodes(plan, withMasters, options, context);
-  const observed = await observeReached(plan, withMasters, inEffect, access, context.ports);
-  const secrets = await readUsableSecrets(plan.definition, options.path, context);
+  const withMasters = [...new Set([...spec.definition.masters, ...nodes])];
+  await using access = await reachNodes(spec, withMasters, options, context);
+  const observed = await observeReached(spec, withMasters, inEffect, access, context.ports);
+  const secrets = await readUsableSecrets(spec.definition, options.path, context);
   const names = new Set(namesOf(nodes));
   const failures = [...observed.failures].filter(([name]) => names.has(name));
-  const scripts = await compareScripts(preview, plan, nodes, observed, access);
+  const scripts = await compareScripts(preview, spec, nodes, observed, access);
   const codes = [scripts.exitCode, ...failures.map(([, error]) => exitCodeOf(error))].filter(
     Boolean,
   );
@@ -130,14 +130,14 @@ async function compareWithNodes(
     ],
     exitCode: codes.length === 0 ? 0 : Math.min(...codes),
     inEffect: [
-      ...(await compareCluster(plan, observed, access.assets, secrets)).filter((one) =>
+      ...(await compareCluster(spec, observed, access.assets, secrets)).filter((one) =>
         isListed(one) && (one.node === undefined || names.has(one.node))
       ),
       // An installed cluster that cannot be read must not look like one without differences.
       ...access.assets?.clusterRecord && isUnreadable(observed.kubernetesNodes)
         ? [unchecked(describeUnreadable(observed.kubernetesNodes))]
         : [],
-      ...await compareLiveAddons(plan, observed, secrets, access, context),
+      ...await compareLiveAddons(spec, observed, secrets, access, context),
     ].map((one) => ({
       ...one,
       message: withDefinition([one.message], clusterArguments(options.path, options.assetsDir))
@@ -154,7 +154,7 @@ function isListed({ rule, repair }: Difference): boolean {
 
 /** The add-ons that `apply` would change, and the fields that someone has edited. It shows no values, because they can be secret. */
 async function compareLiveAddons(
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   observed: ObservedState,
   { addonFiles }: UserSecrets,
   access: ReachedNodes,
@@ -179,7 +179,7 @@ async function compareLiveAddons(
 /** Downloads the last script of a node only if its checksum differs, because most scripts are the same. */
 async function compareScripts(
   preview: RenderPreview,
-  { definition }: ClusterPlan,
+  { definition }: ClusterSpec,
   nodes: readonly NodeDefinition[],
   observed: ObservedState,
   access: ReachedNodes,

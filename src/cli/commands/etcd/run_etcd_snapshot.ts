@@ -51,7 +51,7 @@ export async function runEtcdSnapshot(
   const { ports, terminal } = context;
   const cluster = await openAssets(path, options, context);
   if (!options.json && !options.quiet) reportProblems(path, cluster.warnings, terminal);
-  const { plan: { definition } } = cluster;
+  const { spec: { definition } } = cluster;
   const target = {
     path: file ??
       snapshotPath(context.directories().snapshots, definition.clusterName, ports.clock.now()),
@@ -61,7 +61,7 @@ export async function runEtcdSnapshot(
 
   await using masters = await connectMasters(path, cluster, options, context);
   const programs = builtInPrograms(ports.files);
-  const source = await findSnapshotSource(cluster.plan, masters, programs, ports.clock);
+  const source = await findSnapshotSource(cluster.spec, masters, programs, ports.clock);
   if (file === undefined) await makeIgnoredDirectory(ports.files, dirname(target.path));
   using work = plainWork(options, context);
   const record = await takeSnapshot(source, target, { ...cluster, ...work }, programs);

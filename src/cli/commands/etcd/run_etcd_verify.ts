@@ -51,7 +51,7 @@ export async function runEtcdVerify(
   const cluster = await openAssets(path, options, context);
   const { snapshots } = context.directories();
   using work = plainWork(options, context);
-  const needsCopy = isInBucket(file, cluster.plan.definition) || file.endsWith(".age");
+  const needsCopy = isInBucket(file, cluster.spec.definition) || file.endsWith(".age");
   await using scratch = needsCopy ? await makeScratchDirectory(snapshots, ports) : undefined;
   const directory = scratch?.path ?? snapshots;
   const verifying = verifySnapshot(
@@ -77,7 +77,7 @@ async function verifySnapshot(
   context: CommandContext,
 ): Promise<SnapshotReport> {
   const { ports } = context;
-  const { definition } = cluster.plan;
+  const { definition } = cluster.spec;
   const open = snapshotOpener(cluster, options, context);
   const local = isInBucket(file, definition) ? undefined : await open(file);
   await using nodes = await connectMasters(path, cluster, options, context);

@@ -48,16 +48,16 @@ async function printSources(
   context: CommandContext,
 ): Promise<void> {
   const { openFiles } = await import("../../session/open_files.ts");
-  const { plannedSources } = await import("../../../plan/sources/planned_sources.ts");
+  const { neededSources } = await import("../../../spec/sources/needed_sources.ts");
   const view = await import("./images_view.ts");
   const { terminal } = context;
   const { format, json, quiet } = options;
   if (json && format !== undefined) {
     throw new UsageError("--format cannot be combined with --json", ["use only one of them"]);
   }
-  const { plan } = await openFiles(path, options, context);
-  const { definition } = plan;
-  const sources = plannedSources(plan);
+  const { spec } = await openFiles(path, options, context);
+  const { definition } = spec;
+  const sources = neededSources(spec);
   if (json) {
     printDocument<typeof imagesDocument>(terminal, view.sourcesFields(definition, sources));
   } else if (format === undefined) {

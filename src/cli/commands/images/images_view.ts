@@ -1,18 +1,18 @@
 import type { ClusterDefinition, NamedChart } from "../../../definition/cluster_definition.ts";
 import { isRegistryServer, parseImageName } from "../../../definition/image_name.ts";
 import { UsageError } from "../../../errors.ts";
+import type { DocumentFields } from "../../../json_document.ts";
 import type {
   ContainerImage,
   Download,
+  NeededSources,
   PackageRepository,
-  PlannedSources,
-} from "../../../plan/sources/planned_sources.ts";
-import type { DocumentFields } from "../../../json_document.ts";
+} from "../../../spec/sources/needed_sources.ts";
 import type { imagesDocument } from "./images_documents.ts";
 import { quoteForShell } from "../../../quote_for_shell.ts";
 
 /** Everything to mirror, as text. */
-export function sourcesText(definition: ClusterDefinition, sources: PlannedSources): string {
+export function sourcesText(definition: ClusterDefinition, sources: NeededSources): string {
   const { clusterName, kubernetesVersion, etcdVersion, containerdVersion } = definition;
   const { repositories, distributionPackages, files, images, unknown } = sources;
   return [
@@ -35,7 +35,7 @@ export function sourcesText(definition: ClusterDefinition, sources: PlannedSourc
 /** Everything to mirror, as JSON. */
 export function sourcesFields(
   { clusterName, kubernetesVersion, etcdVersion, containerdVersion }: ClusterDefinition,
-  sources: PlannedSources,
+  sources: NeededSources,
 ): DocumentFields<typeof imagesDocument> {
   return {
     kind: "Images",
@@ -110,7 +110,7 @@ function isInPlace({ registry, mirror, mirrored }: ContainerImage): boolean {
  */
 export function mirrorList(
   format: "list" | "crane" | "skopeo" | "aria2",
-  { images, files }: PlannedSources,
+  { images, files }: NeededSources,
 ): string {
   if (format === "list") return images.map(({ image }) => `${image}\n`).join("");
   if (format === "aria2") return files.filter(({ chart }) => !chart).map(aria2Entry).join("");
@@ -142,7 +142,7 @@ function mirrorDestination({ tagged, registry, mirror, mirrored }: ContainerImag
 
 /** See "Input File" in aria2c(1): a URI, followed by indented options. */
 function aria2Entry(
-  { origin, url, packedAs = origin, sha256 }: PlannedSources["files"][number],
+  { origin, url, packedAs = origin, sha256 }: NeededSources["files"][number],
 ): string {
   // Of the encoded characters, a line feed would start another option, and a slash could leave the directory.
   const out = new URL(url === origin ? packedAs : url).pathname.slice(1).replaceAll(

@@ -2,16 +2,16 @@ import assert from "node:assert/strict";
 import { resolvedDefinition } from "../../../../tests/support/samples/resolved_definition.ts";
 import type { Mirror } from "../../../definition/cluster_definition.ts";
 import { UsageError } from "../../../errors.ts";
-import { planCluster } from "../../../plan/plan_cluster.ts";
-import { type PlannedSources, plannedSources } from "../../../plan/sources/planned_sources.ts";
+import { clusterSpec } from "../../../spec/cluster_spec.ts";
+import { type NeededSources, neededSources } from "../../../spec/sources/needed_sources.ts";
 import { mirrorList } from "./images_view.ts";
 
-function withMirrors(images: Readonly<Record<string, string>>): PlannedSources {
+function withMirrors(images: Readonly<Record<string, string>>): NeededSources {
   const { hooks, mirrors } = resolvedDefinition();
   const mirror = (url: string): Mirror => (
     { url, sha256: {}, keyFingerprint: undefined, ca: undefined, credentialsFile: undefined }
   );
-  return plannedSources(planCluster(resolvedDefinition({
+  return neededSources(clusterSpec(resolvedDefinition({
     kubernetesVersion: "1.36.4",
     hooks: { ...hooks, networkProvider: { reference: "cilium", source: "bundled", text: "" } },
     mirrors: {

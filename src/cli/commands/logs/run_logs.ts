@@ -28,13 +28,13 @@ export async function runLogs(
   context: CommandContext,
 ): Promise<number> {
   const { ports, terminal } = context;
-  const { plan } = await openFiles(path, options, context);
-  const node = selectNode(plan, name);
-  const userSecrets = await readUsableSecrets(plan.definition, path, context);
+  const { spec } = await openFiles(path, options, context);
+  const node = selectNode(spec, name);
+  const userSecrets = await readUsableSecrets(spec.definition, path, context);
   const missing = new Set(userSecrets.unusable.map(({ file }) => file));
   const onMissing = (file: string) => missing.add(file);
-  const mask = await createNodeMask(plan, node, {
-    assets: await readAssetsUnverified(plan, options.assetsDir, ports.files) ??
+  const mask = await createNodeMask(spec, node, {
+    assets: await readAssetsUnverified(spec, options.assetsDir, ports.files) ??
       { directory: options.assetsDir, read: () => Promise.resolve(undefined) },
     ports,
     onMissing,
@@ -43,7 +43,7 @@ export async function runLogs(
   const warning = "the log may show secrets, because files are missing: ";
   if (missing.size > 0) warn(terminal, warning + listNames([...missing], 2));
 
-  await using access = await reachNodes(plan, [node], options, context);
+  await using access = await reachNodes(spec, [node], options, context);
   await using connected = await ConnectedNode.connect(node, access);
   const session = await connected.session();
   const run = findLastRun(session.greeting);

@@ -34,9 +34,9 @@ export async function runTimeline(
   context: CommandContext,
 ): Promise<number> {
   const { ports: { clock }, terminal } = context;
-  const { plan } = await openFiles(path, options, context);
-  const nodes = selectNodes(plan, names);
-  await using access = await reachNodes(plan, nodes, options, context);
+  const { spec } = await openFiles(path, options, context);
+  const nodes = selectNodes(spec, names);
+  await using access = await reachNodes(spec, nodes, options, context);
   const { results: runs, failed: skipped, exitCode } = await visitNodes(
     nodes,
     access,

@@ -1,7 +1,7 @@
 /** This folder has `hakube pack`, which writes the file for an air-gapped site. */
 
 import { Option } from "@commander-js/extra-typings";
-import { systems } from "../../../plan/sources/systems.ts";
+import { systems } from "../../../spec/sources/systems.ts";
 import { needs } from "../../../workspace/needs.ts";
 import type { CommandContext, Program } from "../../cli_context.ts";
 import { clusterCommand } from "../../options.ts";

@@ -6,11 +6,11 @@ import {
   meansDockerHub,
   registryServer,
 } from "../../../definition/image_name.ts";
-import type { LoginFile } from "../../../plan/site/mirror_access.ts";
+import type { LoginFile } from "../../../spec/site/mirror_access.ts";
+import { neededSources } from "../../../spec/sources/needed_sources.ts";
+import type { ClusterSpec } from "../../../spec/spec.ts";
 import { quote } from "../../../text.ts";
 import { UsageError } from "../../../errors.ts";
-import type { ClusterPlan } from "../../../plan/plan.ts";
-import { plannedSources } from "../../../plan/sources/planned_sources.ts";
 import { expandHome } from "../../../ssh/expand_value.ts";
 import { homeDirectory } from "../../../workspace/context.ts";
 import { decodeText } from "../../../formats/decode_text.ts";
@@ -33,16 +33,16 @@ export interface PackAccess {
  * @throws UsageError
  */
 export async function readLogins(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   logins: readonly string[],
   definitionPath: string,
   context: CliContext,
 ): Promise<PackAccess> {
-  const { definition, definition: { mirrors } } = plan;
+  const { definition, definition: { mirrors } } = spec;
   // The keys for snapshots need not be on this computer.
   const withoutSnapshots = { ...definition, snapshots: undefined };
   const credentials = new Map(await readCredentials(withoutSnapshots, definitionPath, context));
-  const registries = [...new Set(plannedSources(plan).images.map(({ registry }) => registry))];
+  const registries = [...new Set(neededSources(spec).images.map(({ registry }) => registry))];
   const images = { ...mirrors.images };
   for (const [registry, file] of parseLogins(logins, registries)) {
     const server = loginServer(registry, images[registry]);

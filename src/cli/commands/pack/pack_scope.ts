@@ -1,8 +1,8 @@
 import { allNodes, type ClusterDefinition } from "../../../definition/cluster_definition.ts";
+import { systems } from "../../../spec/sources/systems.ts";
 import { quote } from "../../../text.ts";
 import { UsageError } from "../../../errors.ts";
 import type { PackScope } from "../../../pack/find_contents.ts";
-import { systems } from "../../../plan/sources/systems.ts";
 
 /** The options that say which nodes a pack is for. */
 export interface ScopeFlags {

@@ -42,14 +42,14 @@ export async function runPack(
   context: CommandContext,
 ): Promise<void> {
   const { ports, terminal } = context;
-  const { plan } = await openFiles(definitionPath, options, context);
-  const routed = withRoute(plan.definition, options, context);
+  const { spec } = await openFiles(definitionPath, options, context);
+  const routed = withRoute(spec.definition, options, context);
   const scope = packScope(routed, options);
   const path = options.output ?? `${routed.clusterName}-${routed.kubernetesVersion}.tar`;
   const replace = options.force ?? false;
   await assertWritable(ports.files, path, replace, definitionPath);
   const { definition, credentials } = await readLogins(
-    { ...plan, definition: routed },
+    { ...spec, definition: routed },
     options.login ?? [],
     definitionPath,
     context,
@@ -58,7 +58,7 @@ export async function runPack(
   using work = plainWork(options, context);
   const warnings = new Set<string>();
   const written = await writePack(
-    { ...plan, definition },
+    { ...spec, definition },
     { ...scope, path, replace, credentials },
     { ...work, ports, warn: (text) => warnings.add(text) },
   );

@@ -3,10 +3,10 @@ import { exitCodes } from "../../../errors.ts";
 import { checkContents } from "../../../pack/upload/check_contents.ts";
 import { checkPackFile } from "../../../pack/upload/pack_file.ts";
 import { localPack } from "../../../pack/upload/readable_pack.ts";
-import type { ClusterPlan } from "../../../plan/plan.ts";
 import type { PackSupport } from "../../../preflight/check_pack.ts";
 import { preflightInputs, runPreflight } from "../../../preflight/preflight.ts";
 import { ignoredChecks, parseIgnoredChecks } from "../../../preflight/preflight_report.ts";
+import type { ClusterSpec } from "../../../spec/spec.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments } from "../../output/error_report.ts";
 import { printPreflightReport } from "../../output/preflight_view.ts";
@@ -29,12 +29,12 @@ export async function runPreflightCommand(
 ): Promise<void> {
   const { terminal, setExitCode } = context;
   const ignored = parseIgnoredChecks(options.ignorePreflight);
-  const { plan } = await openFiles(path, options, context);
-  const { definition } = plan;
-  const nodes = selectNodes(plan, names);
+  const { spec } = await openFiles(path, options, context);
+  const { definition } = spec;
+  const nodes = selectNodes(spec, names);
   const credentials = await readCredentials(definition, path, context);
-  const pack = await checkLocalPack(plan, path, options, context);
-  await using access = await reachNodes(plan, nodes, options, context);
+  const pack = await checkLocalPack(spec, path, options, context);
+  await using access = await reachNodes(spec, nodes, options, context);
   await using connections = new AsyncDisposableStack();
   const report = await runPreflight({
     ...await preflightInputs(definition, access.assets, context.ports),
@@ -48,21 +48,21 @@ export async function runPreflightCommand(
     isQuick: false,
   });
   const format = options.json ? "json" : options.quiet ? "errors" : "all";
-  const shown = { plan, definition: clusterArguments(path, options.assetsDir) };
+  const shown = { spec, definition: clusterArguments(path, options.assetsDir) };
   printPreflightReport(report, shown, terminal, format);
   if (!report.passed) setExitCode(exitCodes["check-failed"]);
 }
 
 /** @returns undefined without the file, which is not needed once the masters have it */
 async function checkLocalPack(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   path: string,
   options: PreflightOptions,
   context: CommandContext,
 ): Promise<PackSupport | undefined> {
   const { files, clock } = context.ports;
-  const { pack } = plan.definition;
-  const file = packFile(plan.definition, path, context) ?? "";
+  const { pack } = spec.definition;
+  const file = packFile(spec.definition, path, context) ?? "";
   if (pack === undefined) return undefined;
   if (await files.stat(file) === undefined) {
     warn(context.terminal, `the pack ${file} does not exist; new masters need it`);
@@ -70,5 +70,5 @@ async function checkLocalPack(
   }
   using work = plainWork(options, context);
   const checked = await checkPackFile(file, pack.sha256, work);
-  return await checkContents(plan, localPack(checked, files), clock.now());
+  return await checkContents(spec, localPack(checked, files), clock.now());
 }

@@ -9,9 +9,9 @@ import type { CommandContext } from "../../cli_context.ts";
 import { type ChoiceFlags, type PaceFlags, rolloutOf } from "../../rollout_options.ts";
 import { readDecryptionKey } from "../../session/age_secrets.ts";
 import { EditedDefinition } from "../../session/edited_definition.ts";
-import { type ChangeOptions, runChange } from "../../session/run_change.ts";
+import { type PlanOptions, runPlan } from "../../session/run_plan.ts";
 
-type RollbackFlags = ChangeOptions & PaceFlags & ChoiceFlags & {
+type RollbackFlags = PlanOptions & PaceFlags & ChoiceFlags & {
   readonly snapshot?: string | undefined;
   readonly takeOver?: true | undefined;
   readonly identityFile?: string | undefined;
@@ -56,7 +56,7 @@ export async function runRollback(
     },
   };
   try {
-    return await runChange(path, operation, { ...options, text: definition.source, edit }, context);
+    return await runPlan(path, operation, { ...options, text: definition.source, edit }, context);
   } catch (error) {
     // If the render has failed, as on a full disk, the next run finds a definition that is newer than the assets.
     if (isSaved && error instanceof AssetsError) error.hints = [...error.hints, renderHint];

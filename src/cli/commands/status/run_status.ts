@@ -22,9 +22,9 @@ import {
 import { exitCodes, unreachableMastersError } from "../../../errors.ts";
 import { jsonDocument } from "../../../json_document.ts";
 import { MirrorReader } from "../../../pack/mirror_status.ts";
-import type { ClusterPlan } from "../../../plan/plan.ts";
 import type { Ports, SshConnection } from "../../../ports.ts";
 import type { UserSecrets } from "../../../runs/bundle.ts";
+import type { ClusterSpec } from "../../../spec/spec.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments, withDefinition } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
@@ -62,10 +62,10 @@ export async function runStatus(
   context: CommandContext,
 ): Promise<number> {
   const { ports } = context;
-  const { plan } = await openFiles(path, options, context);
-  const { definition } = plan;
+  const { spec } = await openFiles(path, options, context);
+  const { definition } = spec;
   await using access = await reachNodes(
-    plan,
+    spec,
     allNodes(definition),
     { ...options, timeoutSeconds, toleratesUnknownHosts: true },
     context,
@@ -75,7 +75,7 @@ export async function runStatus(
   const signingKeys = new SigningKeyReader({ definition, credentials: secrets.credentials }, ports);
   const readMore = together(mirrors.read, signingKeys.read);
   const observed = await observeReached(
-    plan,
+    spec,
     allNodes(definition),
     statusFacts,
     access,
@@ -85,13 +85,13 @@ export async function runStatus(
   assertMasterReached(definition, observed);
   const { assets } = access;
   const background = {
-    ...{ plan, now: ports.clock.now(), record: assets?.clusterRecord, manifest: assets?.manifest },
-    keys: await readAcceptedKeys({ plan, directory: options.assetsDir, ports }),
+    ...{ spec, now: ports.clock.now(), record: assets?.clusterRecord, manifest: assets?.manifest },
+    keys: await readAcceptedKeys({ spec, directory: options.assetsDir, ports }),
     mirrors: mirrors.status(),
     endingKeys: signingKeys.endingKeys,
   };
-  const absence = await checkExistence(plan, observed, access, options);
-  const differences = await findDifferences(plan, observed, secrets, access, ports);
+  const absence = await checkExistence(spec, observed, access, options);
+  const differences = await findDifferences(spec, observed, secrets, access, ports);
   const found = checkCluster(observed, background, differences);
   const status = withDefinitionPath(
     { ...found, findings: [...absence, ...found.findings] },
@@ -106,15 +106,15 @@ export async function runStatus(
  * @throws NoClusterError
  */
 async function checkExistence(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   { etcd, failures }: StatusObservation,
   access: ReachedNodes,
   { json }: ReadOptions,
 ): Promise<StatusFinding[]> {
   if (etcd.kind === "known") return [];
-  const reached = allNodes(plan.definition).filter(({ nodeName }) => !failures.has(nodeName));
+  const reached = allNodes(spec.definition).filter(({ nodeName }) => !failures.has(nodeName));
   try {
-    await assertReachedCluster(plan, reached, access);
+    await assertReachedCluster(spec, reached, access);
     return [];
   } catch (error) {
     if (!(error instanceof NoClusterError && json)) throw error;
@@ -124,17 +124,17 @@ async function checkExistence(
 
 /** Compares the nodes and the add-ons with the definition, as `hakube apply` does. */
 async function findDifferences(
-  plan: ClusterPlan,
+  spec: ClusterSpec,
   observed: StatusObservation,
   secrets: UserSecrets,
   access: ReachedNodes,
   ports: Ports,
 ): Promise<StatusFinding[]> {
-  const { definition } = plan;
+  const { definition } = spec;
   // Without a master whose API server is ready, the rules have found that problem already.
   const addons = await readAddons(definition, readyMasters(definition, observed), access, ports);
   return [
-    ...checkDifferences(await compareCluster(plan, observed, access.assets, secrets)),
+    ...checkDifferences(await compareCluster(spec, observed, access.assets, secrets)),
     ...addons ? checkAddons(definition, addons.installed, addons.edits, secrets.addonFiles) : [],
   ];
 }

@@ -3,14 +3,14 @@ import { resolvedDefinition } from "../../../../tests/support/samples/resolved_d
 import { observedMasters } from "../../../../tests/support/samples/observed_masters.ts";
 import { ConnectionError } from "../../../errors.ts";
 import { checkCluster } from "../../../cluster/status.ts";
-import { planCluster } from "../../../plan/plan_cluster.ts";
+import { clusterSpec } from "../../../spec/cluster_spec.ts";
 import { ageText, findingsText, statusText } from "./status_view.ts";
 
-const plan = planCluster(resolvedDefinition());
+const spec = clusterSpec(resolvedDefinition());
 const now = new Date("2026-11-28T00:00:00Z");
 
 Deno.test("statusText() fits into 80 columns", () => {
-  const text = String(statusText(checkCluster(observedMasters(plan), { plan, now })));
+  const text = String(statusText(checkCluster(observedMasters(spec), { spec, now })));
   assert.equal(
     text,
     `NODE  ROLE    READY  VERSION  AGE  TAINTS
@@ -37,11 +37,11 @@ lab: healthy
 Deno.test("findingsText() prints one line per node, without control characters", () => {
   const failure = new ConnectionError("unreachable", "no route\u001b[2J to it");
   const observations = observedMasters(
-    plan,
+    spec,
     (answer, name) => name === "m2" ? undefined : answer,
     failure,
   );
-  const text = String(findingsText(checkCluster(observations, { plan, now })));
+  const text = String(findingsText(checkCluster(observations, { spec, now })));
   assert.equal(text, "problem: m2: no route to it\nlab: unhealthy\n");
 });
 

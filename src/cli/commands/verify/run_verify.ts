@@ -6,7 +6,7 @@ import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
 import { tableText } from "../../output/table.ts";
 import { printDocument } from "../../output/terminal.ts";
-import { runChange } from "../../session/run_change.ts";
+import { runPlan } from "../../session/run_plan.ts";
 
 /**
  * Runs `hakube verify`.
@@ -19,7 +19,7 @@ export async function runVerify(
 ): Promise<number> {
   const { terminal } = context;
   const reports: VerifyReport[] = [];
-  const code = await runChange(path, verify((report) => reports.push(report)), options, context);
+  const code = await runPlan(path, verify((report) => reports.push(report)), options, context);
   const [report] = reports;
   if (report === undefined) return code;
   if (options.json) {

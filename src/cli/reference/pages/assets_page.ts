@@ -1,6 +1,6 @@
 import { localPaths } from "../../../assets/local_paths.ts";
 import { definitionDefaults } from "../../../definition/definition_defaults.ts";
-import { assetPaths } from "../../../plan/plan.ts";
+import { assetPaths } from "../../../spec/spec.ts";
 import type { ReferencePage } from "../reference_page.ts";
 import { sealedPaths } from "../../../assets/sealed/sealed_paths.ts";
 

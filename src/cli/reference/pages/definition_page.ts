@@ -2,9 +2,9 @@ import { z } from "zod";
 import { sections } from "../../../definition/definition_schema.ts";
 import { defaultText } from "../../../definition/keys/key.ts";
 import { type DefinitionKey, listKeys } from "../../../definition/keys/list_keys.ts";
+import { releaseCatalog } from "../../../spec/release_catalog.ts";
 import { listAlternatives } from "../../../text.ts";
 import { textFormat } from "../../../definition/text_formats.ts";
-import { releaseCatalog } from "../../../plan/release_catalog.ts";
 import type { Block, ReferencePage } from "../reference_page.ts";
 
 const intro =

@@ -3,7 +3,7 @@ import { type DefinitionKey, listKeys } from "../../../definition/keys/list_keys
 import { closestMatch, similarNames } from "../../../definition/suggest.ts";
 import { keysWithOtherName } from "../../../definition/unknown_keys.ts";
 import { UsageError } from "../../../errors.ts";
-import { releaseCatalog } from "../../../plan/release_catalog.ts";
+import { releaseCatalog } from "../../../spec/release_catalog.ts";
 import { listAlternatives, quote, quoteAll } from "../../../text.ts";
 import type { Block, ReferencePage } from "../reference_page.ts";
 import { keyEntries } from "./definition_page.ts";

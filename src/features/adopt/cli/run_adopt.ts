@@ -1,5 +1,6 @@
 import { readClusterRecord } from "../../../assets/cluster_record.ts";
 import { OverlayFiles } from "../../../assets/overlay_files.ts";
+import { runPlan } from "../../../cli/session/run_plan.ts";
 import { UsageError } from "../../../errors.ts";
 import { adopt } from "../adopt.ts";
 import { importCluster } from "../import_cluster.ts";
@@ -12,7 +13,6 @@ import { checkDefinitionText, readDefinitionText } from "../../../workspace/load
 import { printWarning } from "../../../cli/output/error_report.ts";
 import { type PrepareLogin, shareLogins } from "../../../cli/session/prepare_login.ts";
 import { reachNodes } from "../../../cli/session/reach_nodes.ts";
-import { runChange } from "../../../cli/session/run_change.ts";
 
 /**
  * `hakube adopt`: reads the cluster, and writes its definition and its assets. Then it takes over the nodes.
@@ -44,7 +44,7 @@ export async function runAdopt(
       safeLines(["The definition of this cluster:", ...definition.trimEnd().split("\n")]),
     );
   }
-  return await runChange(path, adopt({ definition, ignored }), options, context, { logins });
+  return await runPlan(path, adopt({ definition, ignored }), options, context, { logins });
 }
 
 /** Keeps all files that a dry run would write in memory. */
@@ -80,9 +80,9 @@ async function importDefinition(
       ) printWarning(warning, terminal);
       return loaded;
     },
-    reach: async (plan, master) =>
+    reach: async (spec, master) =>
       resources.use(
-        await reachNodes(plan, [master], options, context, { assets: undefined, logins }),
+        await reachNodes(spec, [master], options, context, { assets: undefined, logins }),
       ),
     startedBy: startedBy(),
     ports,

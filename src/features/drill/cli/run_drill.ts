@@ -1,4 +1,5 @@
 import { readPageTemplate } from "../../../assets/page_template.ts";
+import { runPlan } from "../../../cli/session/run_plan.ts";
 import { exitCodes } from "../../../errors.ts";
 import { drillMasters, type drillReportDocument } from "../drill_operation.ts";
 import { type DrillReport, slowestReconnects } from "../drill_report.ts";
@@ -8,7 +9,6 @@ import type { OperationOptions } from "../../../cli/options.ts";
 import { tableText } from "../../../cli/output/table.ts";
 import { printDocument } from "../../../cli/output/terminal.ts";
 import { assertPageWritable, writePageFile } from "../../../cli/output/write_output.ts";
-import { runChange } from "../../../cli/session/run_change.ts";
 import { drillPage } from "./drill_page.ts";
 
 export type DrillOptions = OperationOptions & {
@@ -33,7 +33,7 @@ export async function runDrill(
   const { maxSeconds } = options;
   const operation = drillMasters({ maxSeconds, onReport: (report) => reports.push(report) });
   try {
-    const code = await runChange(path, operation, options, context);
+    const code = await runPlan(path, operation, options, context);
     return code === 0 && reports.some(({ passed }) => !passed) ? exitCodes["check-failed"] : code;
   } finally {
     for (const report of reports) await printReport(report, options, context);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { knownNetworks } from "../../../plan/network/network_providers.ts";
 import type { Choice } from "../../../ports.ts";
 import { defaultKubernetes } from "../../../catalog/kubernetes.ts";
+import { knownNetworks } from "../../../spec/network/network_providers.ts";
 import { type InitOption, questions, suggestClusterName } from "./questions.ts";
 
 function choicesOf(wanted: InitOption, today: string): readonly Choice<string>[] {

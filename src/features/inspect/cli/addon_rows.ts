@@ -1,7 +1,7 @@
 import { addonDirectory } from "../../../assets/scripts/addon_files.ts";
 import type { Addon, ClusterDefinition } from "../../../definition/cluster_definition.ts";
-import { addonDownload } from "../../../plan/addons/addon_downloads.ts";
-import { sharedScriptPath } from "../../../plan/plan.ts";
+import { addonDownload } from "../../../spec/addons/addon_downloads.ts";
+import { sharedScriptPath } from "../../../spec/spec.ts";
 
 type AddonFields = Pick<Addon, "name" | "kind" | "namespace" | "secretFile" | "once"> & {
   readonly directory: string;

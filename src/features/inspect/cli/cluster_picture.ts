@@ -4,8 +4,8 @@ import {
   type NodeDefinition,
 } from "../../../definition/cluster_definition.ts";
 import { formatEndpoint } from "../../../definition/endpoint.ts";
+import { findNetworkProvider } from "../../../spec/network/network_providers.ts";
 import { formatCount } from "../../../text.ts";
-import { findNetworkProvider } from "../../../plan/network/network_providers.ts";
 
 /** Space below each row of masters for the lines between etcd members. */
 const peersGap = 26;

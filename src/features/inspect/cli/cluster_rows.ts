@@ -1,3 +1,5 @@
+import { findNetworkProvider, networkRelease } from "../../../spec/network/network_providers.ts";
+import type { SecretSource, SecretSpec } from "../../../spec/spec.ts";
 import type { InspectedCertificate } from "../inspect_certificates.ts";
 import type { InspectedNode, Inspection } from "../inspect_cluster.ts";
 import type { NodeGroup } from "../node_groups.ts";
@@ -10,16 +12,14 @@ import { definitionDefaults } from "../../../definition/definition_defaults.ts";
 import { formatEndpoint } from "../../../definition/endpoint.ts";
 import { hookKinds } from "../../../definition/hook_references.ts";
 import { formatCount, listNames } from "../../../text.ts";
-import { findNetworkProvider, networkRelease } from "../../../plan/network/network_providers.ts";
-import type { PlannedSecret, SecretSource } from "../../../plan/plan.ts";
 import { addonRows } from "./addon_rows.ts";
 import { type ChangeRow, changeRows } from "./machine_changes.ts";
 import { describeNetworks, settingsRows } from "./settings_rows.ts";
 
 /** The summary of a cluster, as pairs of label and text. */
 export function clusterRows(inspection: Inspection): [string, string][] {
-  const { plan, filesToRender, directory } = inspection;
-  const { definition } = plan;
+  const { spec, filesToRender, directory } = inspection;
+  const { definition } = spec;
   const { masters, workers, masterLoadBalancerAddress: address, loadBalancer } = definition;
   const provider = findNetworkProvider(definition);
   const network = provider === undefined
@@ -98,13 +98,13 @@ function describeLogins(nodes: readonly NodeDefinition[]): string {
 }
 
 /** What changes on the selected nodes. */
-export function changeSummary({ plan, nodes }: Inspection): ChangeRow[] {
+export function changeSummary({ spec, nodes }: Inspection): ChangeRow[] {
   const selected = new Set(nodes.map(({ node }) => node));
-  return changeRows(plan.definition, plan.nodes.filter(({ node }) => selected.has(node)));
+  return changeRows(spec.definition, spec.nodes.filter(({ node }) => selected.has(node)));
 }
 
 /** Says that hooks are not in the summary. @returns no line if the definition has none */
-export function hookNote({ plan: { definition: { hooks } } }: Inspection): string[] {
+export function hookNote({ spec: { definition: { hooks } } }: Inspection): string[] {
   const own = hookKinds.flatMap((kind) => hooks[kind]?.source === "file" ? [kind] : []);
   return own.length === 0 ? [] : [`Your hooks can change more: ${own.join(", ")}.`];
 }
@@ -163,7 +163,7 @@ const generatedSecrets: Readonly<Record<Exclude<SecretSource["kind"], "asset">, 
 };
 
 /** Path of the asset that a secret is copied from, or how it is generated. */
-export function secretSource({ source }: PlannedSecret): string {
+export function secretSource({ source }: SecretSpec): string {
   return source.kind === "asset" ? source.path : generatedSecrets[source.kind];
 }
 
@@ -173,7 +173,7 @@ export function transientSources({ transientSecrets }: InspectedNode): string[] 
 }
 
 /** {@link secretSource} for all nodes of a group, with NODE in place of their names. */
-export function groupSecretSource(secret: PlannedSecret, { nodes }: NodeGroup): string {
+export function groupSecretSource(secret: SecretSpec, { nodes }: NodeGroup): string {
   const [{ node: { nodeName } }] = nodes;
   const source = secretSource(secret);
   return nodes.length === 1 ? source : source.replace(`-${nodeName}-`, "-NODE-");

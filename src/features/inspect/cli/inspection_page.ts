@@ -37,7 +37,7 @@ export async function inspectionPage(
   template: PageTemplate,
   now: Date,
 ): Promise<string> {
-  const { plan: { definition }, certificates, secrets, clusterSteps } = inspection;
+  const { spec: { definition }, certificates, secrets, clusterSteps } = inspection;
   const masterCode = await codeOf(definition.masters[0]?.nodeName ?? "", inspection);
   return template({
     clusterName: definition.clusterName,
@@ -176,7 +176,7 @@ const folders = [
   ["lib/", "How a step runs", "The runner, and the functions that steps share."],
 ] as const;
 
-function libraryData({ sharedFiles, plan: { definition } }: Inspection): object[] {
+function libraryData({ sharedFiles, spec: { definition } }: Inspection): object[] {
   const byFolder = Map.groupBy(
     sharedFiles,
     ([name]) => folders.find(([start]) => name.startsWith(start)),

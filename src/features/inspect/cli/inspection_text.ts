@@ -32,7 +32,7 @@ export function summaryText(inspection: Inspection, columns: number): string {
     return `  ${kind.padEnd(9)} ${indent(lines.join("\n"), 12, columns).trimStart()}`;
   });
   return [
-    `Cluster ${inspection.plan.definition.clusterName}`,
+    `Cluster ${inspection.spec.definition.clusterName}`,
     ...rows,
     "",
     "WHAT CHANGES ON A MACHINE",
@@ -57,7 +57,7 @@ export function inspectionText(inspection: Inspection, columns: number): string 
       "",
       clusterSteps.map((step) => steps.ofCluster(step)).join("\n\n"),
     ],
-    ...addonLines(inspection.plan.definition),
+    ...addonLines(inspection.spec.definition),
     [
       "CERTIFICATES (issued by hakube; kubeadm issues the others on the masters)",
       "",

@@ -1,15 +1,15 @@
 import { basename, dirname } from "node:path/posix";
 import type { ClusterDefinition, NodeDefinition } from "../../../definition/cluster_definition.ts";
-import { usesKubeProxy } from "../../../plan/kubeadm_documents.ts";
-import { nodePaths } from "../../../plan/node_paths.ts";
-import { keepsSwap } from "../../../plan/node_settings.ts";
-import { listOf, writtenPaths } from "../../../plan/steps/node_steps.ts";
-import type { NodePlan } from "../../../plan/plan.ts";
+import { usesKubeProxy } from "../../../spec/kubeadm_documents.ts";
+import { nodePaths } from "../../../spec/node_paths.ts";
+import { keepsSwap } from "../../../spec/node_settings.ts";
 import {
   containerdPackages,
   kubernetesDependencies,
   kubernetesPackages,
-} from "../../../plan/sources/packages.ts";
+} from "../../../spec/sources/packages.ts";
+import type { NodeSpec } from "../../../spec/spec.ts";
+import { listOf, writtenPaths } from "../../../spec/steps/node_steps.ts";
 import { listNames } from "../../../text.ts";
 
 /** The kinds of changes, in the order in which they are shown. */
@@ -21,9 +21,9 @@ export type ChangeKind = typeof changeKinds[number];
 export type MachineChanges = Readonly<Record<ChangeKind, readonly string[]>>;
 
 /** What an installation changes on this node. */
-export function machineChanges(definition: ClusterDefinition, nodePlan: NodePlan): MachineChanges {
-  const { node } = nodePlan;
-  const paths = writtenPaths(definition, nodePlan);
+export function machineChanges(definition: ClusterDefinition, nodeSpec: NodeSpec): MachineChanges {
+  const { node } = nodeSpec;
+  const paths = writtenPaths(definition, nodeSpec);
   const services = listOf("services", definition, node).map(({ name }) => name);
   const units = paths.filter((path) => /^\/etc\/systemd\/system\/[^/]+$/.test(path))
     .map((path) => basename(path, ".service"));
@@ -37,7 +37,7 @@ export function machineChanges(definition: ClusterDefinition, nodePlan: NodePlan
       ...services.includes("keepalived") ? ["VRRP keepalived"] : [],
       ...usesKubeProxy(definition) ? ["those of NodePort Services"] : [],
     ],
-    kernel: kernelSettings(definition, nodePlan),
+    kernel: kernelSettings(definition, nodeSpec),
     files: paths,
   };
 }
@@ -53,7 +53,7 @@ function packages(definition: ClusterDefinition, node: NodeDefinition): string[]
   ];
 }
 
-function kernelSettings(definition: ClusterDefinition, { files }: NodePlan): string[] {
+function kernelSettings(definition: ClusterDefinition, { files }: NodeSpec): string[] {
   const linesOf = (...paths: string[]): string[] =>
     files.filter(({ path }) => paths.includes(path))
       .flatMap(({ content }) => content.match(/^[^#\n].*/gm) ?? []);
@@ -75,9 +75,9 @@ export interface ChangeRow {
 }
 
 /** Merges the changes of some nodes into one screen. */
-export function changeRows(definition: ClusterDefinition, nodes: readonly NodePlan[]): ChangeRow[] {
+export function changeRows(definition: ClusterDefinition, nodes: readonly NodeSpec[]): ChangeRow[] {
   const isMixed = new Set(nodes.map(({ node }) => node.packageManager)).size > 1;
-  const labelOf = ({ node }: NodePlan): string =>
+  const labelOf = ({ node }: NodeSpec): string =>
     `${node.role}s${isMixed ? ` with ${node.packageManager}` : ""}`;
   const kinds = Map.groupBy(nodes, labelOf);
   const groups = [

@@ -1,3 +1,4 @@
+import { getNodeSpec } from "../../../spec/spec.ts";
 import {
   inspectCluster,
   type InspectedNode,
@@ -10,7 +11,6 @@ import { previewRender } from "../../../assets/preview_render.ts";
 import { assetScripts } from "../../../assets/scripts/asset_scripts.ts";
 import { selectNodes } from "../../../cluster/select_nodes.ts";
 import type { DocumentFields } from "../../../json_document.ts";
-import { getNodePlan } from "../../../plan/plan.ts";
 import { safe, safeDocument } from "../../../safe_text.ts";
 import type { CommandContext } from "../../../cli/cli_context.ts";
 import type { ClusterFlags } from "../../../cli/options.ts";
@@ -40,12 +40,12 @@ export async function runInspect(
   context: CommandContext,
 ): Promise<void> {
   const { ports, terminal } = context;
-  const { plan } = await openFiles(path, options, context);
-  const nodes = selectNodes(plan, names);
+  const { spec } = await openFiles(path, options, context);
+  const nodes = selectNodes(spec, names);
 
-  const renderer = await assetScripts(plan, ports.files);
-  const preview = await previewRender(plan, renderer, options.assetsDir, ports);
-  const inspection = await inspectCluster(plan, nodes, preview, ports);
+  const renderer = await assetScripts(spec, ports.files);
+  const preview = await previewRender(spec, renderer, options.assetsDir, ports);
+  const inspection = await inspectCluster(spec, nodes, preview, ports);
 
   if (options.html !== undefined) await writePage(inspection, options.html, options, context);
   if (options.json) {
@@ -74,7 +74,7 @@ async function writePage(
 type Fields = DocumentFields<typeof inspectionDocument>;
 
 function inspectionFields(inspection: Inspection): Fields {
-  const { plan: { definition }, directory, filesToRender } = inspection;
+  const { spec: { definition }, directory, filesToRender } = inspection;
   const { clusterName, kubernetesVersion, etcdVersion, containerdVersion } = definition;
   return {
     kind: "Inspection",
@@ -86,7 +86,7 @@ function inspectionFields(inspection: Inspection): Fields {
     nodes: inspection.nodes.map(nodeFields),
     changes: nodeGroups(inspection.nodes).map(({ nodes }) => ({
       nodes: nodes.map(({ node }) => node.nodeName),
-      ...machineChanges(definition, getNodePlan(inspection.plan, nodes[0].node.nodeName)),
+      ...machineChanges(definition, getNodeSpec(inspection.spec, nodes[0].node.nodeName)),
     })),
     cluster: { before: [], after: inspection.clusterSteps.map(stepFields) },
     addons: addonFields(definition),

@@ -1,12 +1,12 @@
 import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import { valueAt } from "../../../definition/json_path.ts";
-import { quote } from "../../../text.ts";
-import { usesKubeProxy } from "../../../plan/kubeadm_documents.ts";
+import { usesKubeProxy } from "../../../spec/kubeadm_documents.ts";
 import {
   type ApiServerSettings,
   apiServerSettings,
   argumentValues,
-} from "../../../plan/merged_settings.ts";
+} from "../../../spec/merged_settings.ts";
+import { quote } from "../../../text.ts";
 
 /** The ranges that Kubernetes gets, and whether it has kube-proxy. @param network name of the pod network */
 export function describeNetworks(definition: ClusterDefinition, network: string): string {

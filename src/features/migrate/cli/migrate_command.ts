@@ -64,7 +64,7 @@ async function runMigrate(
       import("../../../workspace/load_definition.ts"),
       import("../migrate_definition.ts"),
       import("../../../definition/jsonc_to_yaml.ts"),
-      import("../../../plan/release_catalog.ts"),
+      import("../../../spec/release_catalog.ts"),
       import("../../../assets/templates.ts"),
     ]);
   const old = await load.readDefinitionText(path, ports.files, readInput);

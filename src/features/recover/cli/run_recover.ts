@@ -1,10 +1,11 @@
 import { OverlayFiles } from "../../../assets/overlay_files.ts";
+import { type PlanOptions, runPlan } from "../../../cli/session/run_plan.ts";
+import { clusterSpec } from "../../../spec/cluster_spec.ts";
+import type { ClusterSpec } from "../../../spec/spec.ts";
 import { areAssetsLost, writeRecoveredAssets } from "../write_assets.ts";
 import { type MasterReport, readMasters } from "../read_masters.ts";
 import { rebuildAssets } from "../rebuild_assets.ts";
 import { recoverAssets } from "../recover_assets.ts";
-import type { ClusterPlan } from "../../../plan/plan.ts";
-import { planCluster } from "../../../plan/plan_cluster.ts";
 import type { Files } from "../../../ports.ts";
 import { writeApprovals } from "../../../workspace/inputs/approved_files.ts";
 import { needs } from "../../../workspace/needs.ts";
@@ -14,7 +15,6 @@ import { openFiles } from "../../../cli/session/open_files.ts";
 import { confirmOutsideFiles } from "../../../cli/session/outside_files.ts";
 import { type PrepareLogin, shareLogins } from "../../../cli/session/prepare_login.ts";
 import { reachNodes } from "../../../cli/session/reach_nodes.ts";
-import { type ChangeOptions, runChange } from "../../../cli/session/run_change.ts";
 
 /**
  * `hakube assets recover`: builds the assets in memory, and plans with them. The first stage writes them.
@@ -22,7 +22,7 @@ import { type ChangeOptions, runChange } from "../../../cli/session/run_change.t
  */
 export async function runRecover(
   path: string,
-  options: ChangeOptions & { readonly keysOnly?: true | undefined },
+  options: PlanOptions & { readonly keysOnly?: true | undefined },
   commandContext: CommandContext,
 ): Promise<number> {
   const { assetsDir: directory, keysOnly = false, allowTwoMasters = false } = options;
@@ -33,13 +33,13 @@ export async function runRecover(
     ...commandContext,
     readInput: () => Promise.resolve(new TextEncoder().encode(text.text)),
   };
-  const planWith = async (files: Files): Promise<ClusterPlan> => {
+  const specWith = async (files: Files): Promise<ClusterSpec> => {
     const how = { allowTwoMasters, assets: { directory, rendersAgain: true } };
-    return planCluster((await checkDefinitionText(text, { ...ports, files }, how)).definition);
+    return clusterSpec((await checkDefinitionText(text, { ...ports, files }, how)).definition);
   };
-  const plan = await planWith(ports.files);
-  if (!await areAssetsLost(plan, directory, ports.files)) {
-    return await runChange(path, recoverAssets(undefined, keysOnly), options, context);
+  const spec = await specWith(ports.files);
+  if (!await areAssetsLost(spec, directory, ports.files)) {
+    return await runPlan(path, recoverAssets(undefined, keysOnly), options, context);
   }
   const workspace = await openFiles(path, { ...options, quiet: true }, context, needs.look);
   const outsideFiles = await confirmOutsideFiles(
@@ -48,8 +48,8 @@ export async function runRecover(
     context,
   );
   const logins = await shareLogins(options, context);
-  const masters = await logInAndRead(plan, options, logins, context);
-  const request = { plan, directory, planWith, startedBy: context.startedBy(), ports };
+  const masters = await logInAndRead(spec, options, logins, context);
+  const request = { spec, directory, specWith, startedBy: context.startedBy(), ports };
   const recovered = await rebuildAssets(masters, request);
 
   let files: Files = new OverlayFiles(ports.files);
@@ -62,18 +62,18 @@ export async function runRecover(
   };
   const pending = { sources: masters.map(({ node }) => node.nodeName), copy, write };
   const operation = recoverAssets(pending, keysOnly);
-  return await runChange(path, operation, options, { ...context, ports: staged }, { logins });
+  return await runPlan(path, operation, options, { ...context, ports: staged }, { logins });
 }
 
 async function logInAndRead(
-  plan: ClusterPlan,
-  options: ChangeOptions,
+  spec: ClusterSpec,
+  options: PlanOptions,
   logins: PrepareLogin,
   context: CommandContext,
 ): Promise<MasterReport[]> {
   const opened = { assets: undefined, logins };
-  await using access = await reachNodes(plan, plan.definition.masters, options, context, opened);
-  return await readMasters(plan.definition, access, context.ports.files);
+  await using access = await reachNodes(spec, spec.definition.masters, options, context, opened);
+  return await readMasters(spec.definition, access, context.ports.files);
 }
 
 /** A file system that passes each call on to the one that is current by then. */

@@ -1,5 +1,5 @@
 import { deepEqual, equal, match } from "node:assert/strict";
-import { networkProviders } from "../../../../src/plan/network/network_providers.ts";
+import { networkProviders } from "../../../../src/spec/network/network_providers.ts";
 import { variablesOption } from "./aws_variables.ts";
 import { makeTofuWorkspace } from "./tofu_workspace.ts";
 

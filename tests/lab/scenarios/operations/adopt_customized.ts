@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { defaultKubernetes } from "../../../../src/catalog/kubernetes.ts";
 import { exitCodes } from "../../../../src/errors.ts";
-import { findRelease } from "../../../../src/plan/release_catalog.ts";
+import { findRelease } from "../../../../src/spec/release_catalog.ts";
 import { type Administrator, etcdctl, expectSuccess } from "../../cluster/administrator.ts";
 import { addressOf, labDefinition, onMachine } from "../../cluster/lab.ts";
 import { newerEtcd } from "../../../support/lab_versions.ts";

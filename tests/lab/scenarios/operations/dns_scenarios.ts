@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { JsonObject } from "../../../../src/definition/cluster_definition.ts";
-import { mergeConfiguration } from "../../../../src/plan/merge_configuration.ts";
+import { mergeConfiguration } from "../../../../src/spec/merge_configuration.ts";
 import { Administrator, expectSuccess } from "../../cluster/administrator.ts";
 import { addressOf, cache, labDefinition, labManifest, onMachine, run } from "../../cluster/lab.ts";
 import { condaReleases } from "../../../support/lab_versions.ts";

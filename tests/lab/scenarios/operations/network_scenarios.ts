@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { sha256 } from "../../../../src/assets/digest.ts";
-import { cilium } from "../../../../src/plan/network/cilium.ts";
-import { flannel } from "../../../../src/plan/network/flannel.ts";
-import { allReleases } from "../../../../src/plan/network/network_providers.ts";
+import { cilium } from "../../../../src/spec/network/cilium.ts";
+import { flannel } from "../../../../src/spec/network/flannel.ts";
+import { allReleases } from "../../../../src/spec/network/network_providers.ts";
 import { Administrator, expectSuccess } from "../../cluster/administrator.ts";
 import {
   addressOf,

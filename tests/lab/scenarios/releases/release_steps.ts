@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { autoscalingSigner } from "../../../../src/plan/autoscaling.ts";
-import { findRelease } from "../../../../src/plan/release_catalog.ts";
+import { autoscalingSigner } from "../../../../src/spec/autoscaling.ts";
+import { findRelease } from "../../../../src/spec/release_catalog.ts";
 import { type Administrator, etcdctl, expectSuccess } from "../../cluster/administrator.ts";
 import { labDefinition, onMachine, run } from "../../cluster/lab.ts";
 import { until } from "../../../support/until.ts";

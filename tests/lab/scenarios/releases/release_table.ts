@@ -1,4 +1,4 @@
-import { findRelease } from "../../../../src/plan/release_catalog.ts";
+import { findRelease } from "../../../../src/spec/release_catalog.ts";
 import { sourceVersion } from "../../../support/lab_versions.ts";
 import type { LabResult } from "../../runner/lab_results.ts";
 import { releaseSteps } from "./release_steps.ts";

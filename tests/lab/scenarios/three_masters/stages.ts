@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { stringify } from "yaml";
 import { hakubeCommand } from "../../../../scripts/hakube_command.ts";
 import { defaultKubernetes } from "../../../../src/catalog/kubernetes.ts";
-import { findRelease } from "../../../../src/plan/release_catalog.ts";
+import { findRelease } from "../../../../src/spec/release_catalog.ts";
 import { expectSuccess } from "../../cluster/administrator.ts";
 import { until } from "../../../support/until.ts";
 import { oldRelease } from "../operations/old_release.ts";
