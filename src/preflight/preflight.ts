@@ -4,7 +4,7 @@
  */
 
 import type { UnverifiedAssets } from "../assets/check_assets.ts";
-import { readPreflightScript } from "../assets/templates.ts";
+import { builtInPrograms } from "../assets/scripts/library.ts";
 import { mapLimit } from "../concurrency.ts";
 import { withDeadline } from "../deadline.ts";
 import {
@@ -91,7 +91,13 @@ export async function preflightInputs(
     caSha256: await readCADigests(assets),
     etcdClusterId: assets.clusterRecord?.etcdClusterId,
   };
-  return { definition, clock, random, program: await readPreflightScript(files), assets: identity };
+  return {
+    definition,
+    clock,
+    random,
+    program: await builtInPrograms(files).program("preflight"),
+    assets: identity,
+  };
 }
 
 /** Timeout for measuring one node, after it is connected. */

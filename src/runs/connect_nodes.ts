@@ -7,13 +7,7 @@ import { assetPaths } from "../spec/spec.ts";
 import { quoteAll } from "../text.ts";
 import { AssetsError, ConnectionError, PreconditionError } from "../errors.ts";
 import type { Ports, SshConnection } from "../ports.ts";
-import {
-  type LauncherOptions,
-  LauncherSession,
-  type NodeGreeting,
-  type Runner,
-  type RunSession,
-} from "./launcher.ts";
+import { LauncherSession, type NodeGreeting, type Runner, type RunSession } from "./launcher.ts";
 import type { OnProgress } from "./run_events.ts";
 
 export interface ConnectOptions {
@@ -68,13 +62,19 @@ export class ConnectedNode implements AsyncDisposable {
   /** Returns an unused launcher. Each launcher serves one run. */
   async session(): Promise<LauncherSession> {
     return this.#takeSession() ??
-      await LauncherSession.open(this.#connection, launcherOptions(this.node, this.#options));
+      await LauncherSession.open(this.#connection, {
+        ...this.#options,
+        nodeName: this.node.nodeName,
+      });
   }
 
   /** Like {@link session}, for a caller that only needs to know about runs. */
   async runSession(): Promise<RunSession> {
     return this.#takeSession() ??
-      await LauncherSession.openForRun(this.#connection, launcherOptions(this.node, this.#options));
+      await LauncherSession.openForRun(this.#connection, {
+        ...this.#options,
+        nodeName: this.node.nodeName,
+      });
   }
 
   /**
@@ -169,19 +169,12 @@ async function open(
 ): Promise<{ readonly connection: SshConnection; readonly session: LauncherSession }> {
   const connection = await options.connect(node);
   try {
-    const session = await LauncherSession.open(connection, launcherOptions(node, options));
+    const session = await LauncherSession.open(connection, { ...options, nodeName: node.nodeName });
     return { connection, session };
   } catch (error) {
     await connection[Symbol.asyncDispose]();
     throw error;
   }
-}
-
-function launcherOptions(
-  { nodeName }: NodeDefinition,
-  { launcher, runner }: ConnectOptions,
-): LauncherOptions {
-  return { launcher, runner, nodeName };
 }
 
 export interface ReconnectOptions {

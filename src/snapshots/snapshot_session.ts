@@ -87,22 +87,19 @@ export class SnapshotSession implements AsyncDisposable {
     onProgress: OnBytes,
   ): Promise<AsyncIterable<Uint8Array>> {
     const words = [configuration, ca].map((text) => Buffer.from(text).toString("base64"));
-    await this.#session.send(`fetch ${words.join(" ")}`);
-    const answer = await this.#answer(silenceSeconds, onProgress);
+    const answer = await this.#ask(`fetch ${words.join(" ")}`, onProgress);
     if (answer.answer !== "fetched") throw this.#session.lost('sent a wrong answer to "fetch"');
     return this.#pieces(answer.size);
   }
 
   /** Whether the node's data was restored under this token. */
   async isRestored(token: string): Promise<boolean> {
-    await this.#session.send(`ask ${token}`);
-    return (await this.#answer(silenceSeconds)).answer === "present";
+    return (await this.#ask(`ask ${token}`)).answer === "present";
   }
 
   /** The newest revision of the node's etcd data; 0 when it has none. */
   async revision(): Promise<bigint> {
-    await this.#session.send("revision");
-    const answer = await this.#answer(silenceSeconds);
+    const answer = await this.#ask("revision");
     if (answer.answer !== "revision") throw this.#session.lost('sent a wrong answer to "revision"');
     return BigInt(answer.revision);
   }
@@ -115,14 +112,12 @@ export class SnapshotSession implements AsyncDisposable {
   async claim(claim: Omit<Claim, "startedAt">, replaced: string | undefined): Promise<void> {
     const { command, source, token, revisionFloor, startedBy } = claim;
     const words = [command, source, token, revisionFloor, startedBy, replaced ?? "-"];
-    await this.#session.send(`claim ${words.join(" ")}`);
-    await this.#answer(silenceSeconds);
+    await this.#ask(`claim ${words.join(" ")}`);
   }
 
   /** Removes the claim with this token, and what the operation has prepared. */
   async release(token: string): Promise<void> {
-    await this.#session.send(`release ${token}`);
-    await this.#answer(silenceSeconds);
+    await this.#ask(`release ${token}`);
   }
 
   /**
@@ -130,8 +125,9 @@ export class SnapshotSession implements AsyncDisposable {
    * @throws PreconditionError when the node has no room for it, or received damaged data
    */
   async put(token: string, snapshot: SnapshotUpload, onSent: OnBytes): Promise<void> {
-    await this.#session.send(`put ${token} ${snapshot.size} ${snapshot.sha256}`);
-    if ((await this.#answer(silenceSeconds)).answer === "present") return onSent(snapshot.size);
+    if (
+      (await this.#ask(`put ${token} ${snapshot.size} ${snapshot.sha256}`)).answer === "present"
+    ) return onSent(snapshot.size);
     await this.#send(snapshot, onSent);
   }
 
@@ -146,8 +142,7 @@ export class SnapshotSession implements AsyncDisposable {
     onSent: OnBytes,
   ): Promise<TrialAnswer> {
     const encoded = Buffer.from(key ?? "/none").toString("base64");
-    await this.#session.send(`try_restore ${snapshot.size} ${snapshot.sha256} ${encoded}`);
-    await this.#answer(silenceSeconds);
+    await this.#ask(`try_restore ${snapshot.size} ${snapshot.sha256} ${encoded}`);
     const answer = await this.#send(snapshot, onSent);
     if (answer.answer !== "restored") {
       throw this.#session.lost('sent a wrong answer to "try_restore"');
@@ -171,8 +166,7 @@ export class SnapshotSession implements AsyncDisposable {
   }
 
   async #receive(request: string, onProgress: OnBytes): Promise<SnapshotStream> {
-    await this.#session.send(request);
-    const taken = await this.#answer(silenceSeconds, onProgress);
+    const taken = await this.#ask(request, onProgress);
     if (taken.answer !== "taken") throw this.#session.lost(`sent a wrong answer to "${request}"`);
     return { taken, pieces: this.#pieces(taken.size) };
   }
@@ -190,6 +184,11 @@ export class SnapshotSession implements AsyncDisposable {
       if (left === 0) return;
     }
     throw this.#session.lost(`sent only ${size - left} of ${size} bytes`);
+  }
+
+  async #ask(request: string, onProgress?: OnBytes): Promise<SnapshotAnswer> {
+    await this.#session.send(request);
+    return await this.#answer(silenceSeconds, onProgress);
   }
 
   /** Waits for the next answer, and reports progress until then. */

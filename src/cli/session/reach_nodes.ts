@@ -1,5 +1,5 @@
 import { readAssetsUnverified, type UnverifiedAssets } from "../../assets/check_assets.ts";
-import { readLauncher, readStateScript } from "../../assets/templates.ts";
+import { builtInPrograms } from "../../assets/scripts/library.ts";
 import { assertClusterExists } from "../../cluster/no_cluster.ts";
 import type { FactReaders, Observation } from "../../cluster/observation.ts";
 import { observeNodes } from "../../cluster/observe.ts";
@@ -22,7 +22,9 @@ export type ReadOptions = ClusterFlags & LoginFlags & Partial<LoginOptions>;
 
 /** How a command reaches nodes. Disposing it closes shared connections. */
 export interface ReachedNodes extends ConnectOptions, NodeConnector {
+  readonly spec: ClusterSpec;
   readonly assets: UnverifiedAssets | undefined;
+  readonly ports: Pick<Ports, "files" | "clock">;
   readonly connect: NodeConnector["connect"];
   /** Prepares the login to further nodes. @returns those that are new */
   readonly add: (nodes: readonly NodeDefinition[]) => Promise<NodeDefinition[]>;
@@ -61,12 +63,14 @@ export async function reachNodes(
   };
   await add(nodes);
   return {
+    spec,
     assets,
+    ports: context.ports,
     concurrency,
     add,
     connect: (node) => connectorOf(node).connect(node),
     connectWithKey: (node, key) => connectorOf(node).connectWithKey(node, key),
-    launcher: await readLauncher(context.ports.files),
+    launcher: await builtInPrograms(context.ports.files).program("launcher"),
     runner: runnerFromEnvironment(context.environment),
     onEvent: () => {},
     [Symbol.asyncDispose]: () => shared.disposeAsync(),
@@ -88,37 +92,34 @@ async function openLogin(
  * @throws NoClusterError
  */
 export async function assertReachedCluster(
-  { definition }: ClusterSpec,
-  nodes: readonly NodeDefinition[],
   access: ReachedNodes,
+  nodes: readonly NodeDefinition[],
 ): Promise<void> {
   const record = access.assets?.clusterRecord;
   // The record decides alone, so a cluster in trouble is not made to wait for a second login.
   await using connected = await connectNodes(record === undefined ? nodes : [], access);
-  assertClusterExists(definition, record, connected.nodes);
+  assertClusterExists(access.spec.definition, record, connected.nodes);
 }
 
 /**
  * Reads facts from these nodes, with one short login to each.
- * @param readMore uses the same login
+ * @param readMore use the same login
  */
 export async function observeReached<Readers extends FactReaders>(
-  spec: ClusterSpec,
+  { spec, connect, concurrency, ports: { files, clock } }: ReachedNodes,
   nodes: readonly NodeDefinition[],
   readers: Readers,
-  { connect, concurrency }: ReachedNodes,
-  { files, clock }: Pick<Ports, "files" | "clock">,
-  readMore?: (node: NodeDefinition, connection: SshConnection) => Promise<void>,
+  ...readMore: readonly ((node: NodeDefinition, connection: SshConnection) => Promise<void>)[]
 ): Promise<Observation<Readers>> {
   return await observeNodes({
     spec,
     nodes,
     concurrency,
     clock,
-    program: await readStateScript(files),
+    program: await builtInPrograms(files).program("state"),
     async withConnection(node, use) {
       await using connection = await connect(node);
-      await Promise.all([use(connection), readMore?.(node, connection)]);
+      await Promise.all([use(connection), ...readMore.map((read) => read(node, connection))]);
     },
   }, readers);
 }

@@ -3,9 +3,7 @@ import { AddonSession } from "../../cluster/addons/addon_session.ts";
 import { mayHaveAddons } from "../../cluster/addons/compare_addons.ts";
 import type { EditedObject } from "../../cluster/addons/edited_objects.ts";
 import type { InstalledAddons } from "../../cluster/addons/installed_addons.ts";
-import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { ConnectionError } from "../../errors.ts";
-import type { Ports } from "../../ports.ts";
 import type { ReachedNodes } from "./reach_nodes.ts";
 
 /** The add-ons of a cluster, for a command that only reads. */
@@ -20,10 +18,8 @@ export interface ReadAddons {
  * @returns undefined if there is no master to ask, or no reason to ask
  */
 export async function readAddons(
-  definition: ClusterDefinition,
+  { spec: { definition }, assets, connect, ports: { files } }: ReachedNodes,
   [name]: readonly string[],
-  { assets, connect }: ReachedNodes,
-  { files }: Pick<Ports, "files">,
 ): Promise<ReadAddons | undefined> {
   const master = definition.masters.find(({ nodeName }) => nodeName === name);
   if (master === undefined || !mayHaveAddons(definition, assets?.clusterRecord)) return undefined;

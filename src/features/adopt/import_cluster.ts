@@ -10,7 +10,7 @@ import type { ClusterSpec } from "../../spec/spec.ts";
 import { type ClusterKeys, importClusterKeys } from "./import_keys.ts";
 import { keepSecrets, renderAssets } from "../../assets/render_assets.ts";
 import { assetScripts } from "../../assets/scripts/asset_scripts.ts";
-import { readStateScript } from "../../assets/templates.ts";
+import { builtInPrograms } from "../../assets/scripts/library.ts";
 import { versionsOf } from "../../assets/versions.ts";
 import type { WorkContext } from "../../cluster/live_cluster.ts";
 import { openStateSession, type StateAnswer } from "../../cluster/facts/state_protocol.ts";
@@ -144,7 +144,11 @@ async function readCluster(
   const access = await reach(clusterSpec(definition), master);
   await using connected = await ConnectedNode.connect(master, access);
   const { connection, greeting, node: { nodeName } } = connected;
-  await using session = await openStateSession(connection, await readStateScript(files), nodeName);
+  await using session = await openStateSession(
+    connection,
+    await builtInPrograms(files).program("state"),
+    nodeName,
+  );
   return {
     master: nodeName,
     etcdClusterId: greeting.etcdClusterId,

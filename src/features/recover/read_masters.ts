@@ -1,4 +1,4 @@
-import { readStateScript } from "../../assets/templates.ts";
+import { builtInPrograms } from "../../assets/scripts/library.ts";
 import { parseYaml } from "../../cluster/facts/parse_yaml.ts";
 import { openStateSession, type StateAnswer } from "../../cluster/facts/state_protocol.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
@@ -67,7 +67,7 @@ async function readMaster(
   if (greeting.etcdVersion === "" || greeting.caSha256 === "") return undefined;
   await using session = await openStateSession(
     connection,
-    await readStateScript(files),
+    await builtInPrograms(files).program("state"),
     node.nodeName,
   );
   return {

@@ -1,7 +1,7 @@
 // needs: node namespaces, curl, openssl
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { readPreflightScript } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
 import type { ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
 import { NodeHttp } from "../../../src/preflight/node_http.ts";
 import { openPreflight } from "../../../src/preflight/preflight_protocol.ts";
@@ -19,7 +19,7 @@ import { processConnection } from "../../support/node/process_connection.ts";
 
 /** Runs the real preflight script and curl against a registry with tokens. */
 
-const program = await readPreflightScript(denoFiles);
+const program = await builtInPrograms(denoFiles).program("preflight");
 const wrongLogin = { ...hubLogin, password: 'mis"typed\\' };
 
 /** Publishes all images, and makes the hub the mirror of all registries. */

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
 import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { readPreflightScript } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
 import type {
   ClusterDefinition,
   PackageManager,
@@ -23,7 +23,7 @@ import { processConnection } from "../../support/node/process_connection.ts";
 
 /** Runs the real preflight script against servers that have the layout and the gaps of the public ones. */
 
-const program = await readPreflightScript(denoFiles);
+const program = await builtInPrograms(denoFiles).program("preflight");
 const key = await makeExpiringKey();
 const kubernetes = "/k/core:/stable:/v1.37";
 const dockerList = "/d/debian/dists/trixie/stable/binary-amd64/Packages";

@@ -1,11 +1,8 @@
 // needs: node namespaces, ip, etcd, etcdctl, etcdutl
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import {
-  readSnapshotScript,
-  readStateScript,
-  readTemplates,
-} from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
+import { readTemplates } from "../../../src/assets/templates.ts";
 import { computeQuorum } from "../../../src/cluster/quorum.ts";
 import { SnapshotSession } from "../../../src/snapshots/snapshot_session.ts";
 import { pickSnapshotSource } from "../../../src/snapshots/snapshot_source.ts";
@@ -24,7 +21,7 @@ const etcdctl = `export ETCDCTL_ENDPOINTS=https://127.0.0.1:2379 ETCDCTL_CACERT=
 export ETCDCTL_CERT=/etc/etcd/pki/server.crt ETCDCTL_KEY=/etc/etcd/pki/server.key\n`;
 
 async function members(site: EtcdSite): Promise<readonly EtcdMember[]> {
-  const program = await readStateScript(denoFiles);
+  const program = await builtInPrograms(denoFiles).program("state");
   await using session = await openStateSession(site.member.connection(), program, "m0");
   const found = parseEtcdMembers(await session.ask("etcd"));
   assert.ok(found);
@@ -75,7 +72,7 @@ Deno.test("a full etcd has quorum, gives snapshots, refuses changes with a reaso
     assert.equal(pickSnapshotSource(full, () => true)?.name, full[0]?.name);
   });
   await t.step("it gives a snapshot", async () => {
-    const program = await readSnapshotScript(denoFiles);
+    const program = await builtInPrograms(denoFiles).program("snapshot");
     await using session = await SnapshotSession.open(site.member.connection(), program, "m0");
     assert.ok((await session.take(() => {})).taken.size > 1_000_000);
   });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { readSnapshotScript } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
 import { AssetsError, InterruptedError, PreconditionError } from "../../../src/errors.ts";
 import {
   checkSnapshotFile,
@@ -43,7 +43,7 @@ async function expectSuccess(result: Promise<ProgramResult>): Promise<string> {
 }
 
 async function open(site: EtcdSite): Promise<SnapshotSession> {
-  const program = await readSnapshotScript(denoFiles);
+  const program = await builtInPrograms(denoFiles).program("snapshot");
   return await SnapshotSession.open(site.member.connection(), program, "m0");
 }
 

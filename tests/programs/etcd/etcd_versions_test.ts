@@ -1,7 +1,8 @@
 // needs: node namespaces, ip, curl, etcd, etcdctl, etcdutl, etcd 3.5
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { readStateScript, readTemplates } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
+import { readTemplates } from "../../../src/assets/templates.ts";
 import { releases } from "../../../src/catalog/kubernetes.ts";
 import { parseEtcdMembers } from "../../../src/cluster/facts/etcd_members.ts";
 import { openStateSession } from "../../../src/cluster/facts/state_protocol.ts";
@@ -15,7 +16,7 @@ for (const etcdVersion of new Set(releases.map(({ etcd }) => etcd))) {
     const { member, spec } = site;
     const [nodeSpec] = spec.nodes;
     assert.ok(nodeSpec);
-    const program = await readStateScript(denoFiles);
+    const program = await builtInPrograms(denoFiles).program("state");
     await using session = await openStateSession(member.connection(), program, "m0");
     const members = parseEtcdMembers(await session.ask("etcd"));
     assert.deepEqual(members?.map(({ name, status }) => [name, status?.version]), [[

@@ -10,7 +10,6 @@ import {
   EncryptionKeyAssets,
   ServiceAccountKeyAssets,
 } from "../../../src/assets/rotate_shared_keys.ts";
-import { readSnapshotScript, readStateScript } from "../../../src/assets/templates.ts";
 import {
   keepsOldAddress,
   planRepairs,
@@ -21,6 +20,7 @@ import { changeableAssets } from "../../../src/assets/change_assets.ts";
 import { checkAssets } from "../../../src/assets/check_assets.ts";
 import { replaceSettings } from "../../../src/assets/cluster_record.ts";
 import { clusterSettings } from "../../../src/assets/cluster_settings.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
 import { examineSnapshot } from "../../../src/snapshots/examine_snapshot.ts";
 import { compareWithAssets } from "../../../src/cluster/compare_keys.ts";
 import { checkTrial, trialSecret } from "../../../src/snapshots/restore_trial.ts";
@@ -64,7 +64,7 @@ Deno.test("a snapshot is compared with the current keys and settings", async (t)
     const found = await run(`$kubectl get secret token -o yaml; $kubectl get cm -n kube-system`);
     return /token: .*kube-root-ca/s.test(found) ? undefined : found;
   });
-  const program = await readSnapshotScript(denoFiles);
+  const program = await builtInPrograms(denoFiles).program("snapshot");
   {
     await using session = await SnapshotSession.open(member.connection(), program, "m0");
     const { pieces } = await session.take(() => {});
@@ -81,7 +81,10 @@ Deno.test("a snapshot is compared with the current keys and settings", async (t)
   });
   const options = { spec, directory, ports };
   const encryption = new EncryptionKeyAssets(options);
-  await member.addFile("/run/state.sh", new TextEncoder().encode(await readStateScript(denoFiles)));
+  await member.addFile(
+    "/run/state.sh",
+    new TextEncoder().encode(await builtInPrograms(denoFiles).program("state")),
+  );
   const reported = new Map([[
     "m0",
     await run("source <(sed '$d' /run/state.sh); shared_key_digests"),

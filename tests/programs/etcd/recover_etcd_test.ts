@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { denoRandom } from "../../../src/adapters/deno_random.ts";
-import { readSnapshotScript, readTemplates } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
 import { PreconditionError } from "../../../src/errors.ts";
 import { MasterClaims } from "../../../src/operations/etcd/master_claims.ts";
 import { planRestore } from "../../../src/operations/etcd/restore_etcd.ts";
@@ -31,7 +31,7 @@ async function planClaims(
     takeOver,
     recordedRevision: undefined,
     ports: { clock: denoClock, random: denoRandom },
-    program: await readSnapshotScript(denoFiles),
+    program: await builtInPrograms(denoFiles).program("snapshot"),
   });
 }
 
@@ -103,7 +103,7 @@ async function keepSnapshot({ member }: Master, { claim, program }: MasterClaims
 
 /** What the launcher reports. */
 async function greeting({ member, name }: Master): Promise<NodeGreeting> {
-  const { launcher } = await readTemplates(denoFiles);
+  const launcher = await builtInPrograms(denoFiles).program("launcher");
   const options = { launcher, runner: "setsid", nodeName: name } as const;
   const session = await LauncherSession.open(member.connection(), options);
   session.detach();

@@ -1,7 +1,8 @@
 // needs: node namespaces, ip, age, curl, haproxy, openssl, etcd, etcdctl, etcdutl, versitygw
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { readSnapshotScript, readTemplates } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
+import { readTemplates } from "../../../src/assets/templates.ts";
 import { listBucket, readPage } from "../../../src/snapshots/list_bucket.ts";
 import { SnapshotSession } from "../../../src/snapshots/snapshot_session.ts";
 import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
@@ -93,7 +94,7 @@ Deno.test("only a snapshot that has been read back is a backup", async (t) => {
     (await member.shell("cat /var/lib/hakube/backup/newest")).stdout.trim();
   const listFor = (fault: Fault) =>
     listBucket(definitionFor(fault), new Date(), async (url) => {
-      const program = await readSnapshotScript(denoFiles);
+      const program = await builtInPrograms(denoFiles).program("snapshot");
       await using session = await SnapshotSession.open(
         processConnection(member.enter),
         program,

@@ -1,7 +1,8 @@
 // needs: node namespaces, ip, age, curl, openssl, etcd, etcdctl, etcdutl, versitygw
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { readSnapshotScript, readTemplates } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
+import { readTemplates } from "../../../src/assets/templates.ts";
 import { readDecryptionKey } from "../../../src/cli/session/age_secrets.ts";
 import { decryptSnapshot, type ReadKey } from "../../../src/snapshots/fetch_snapshot.ts";
 import { checkSnapshotFile } from "../../../src/snapshots/receive_snapshot.ts";
@@ -88,7 +89,7 @@ Deno.test("the masters back up etcd to S3", async (t) => {
   await t.step("hakube downloads the snapshot through the master, and decrypts it", async () => {
     await using session = await SnapshotSession.open(
       member.connection(),
-      await readSnapshotScript(denoFiles),
+      await builtInPrograms(denoFiles).program("snapshot"),
       "m0",
     );
     const { ca = "" } = definition.snapshots?.s3 ?? {};

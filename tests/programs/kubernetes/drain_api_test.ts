@@ -2,7 +2,7 @@
 // needs: kube-controller-manager, kubeadm, kubectl
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { readStateScript } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
 import { findDrainRisks } from "../../../src/cluster/drains/drain_risks.ts";
 import { parseWorkloads } from "../../../src/cluster/drains/workloads.ts";
 import { stateAnswers } from "../../../src/cluster/facts/state_protocol.ts";
@@ -74,7 +74,7 @@ const items = [
 async function startPods(api: ApiSite): Promise<void> {
   const write = (path: string, text: string) =>
     api.site.member.addFile(path, new TextEncoder().encode(text));
-  await write("/run/state.sh", await readStateScript(denoFiles));
+  await write("/run/state.sh", await builtInPrograms(denoFiles).program("state"));
   await write("/run/objects.json", JSON.stringify({ apiVersion: "v1", kind: "List", items }));
   await write("/run/hakube/bundle/run.json", JSON.stringify({ drainSeconds: "2" }, null, 2));
   await api.shell("kubeadm init phase bootstrap-token --config=/etc/hakube/kubeadm-init.yaml");

@@ -1,7 +1,7 @@
 // needs: openssl, etcd, kube-apiserver, kubectl
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { readStateScript } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
 import {
   parseFailedWebhooks,
   parseNodes,
@@ -113,7 +113,10 @@ Deno.test("a worker cannot forge or hide the state of another node, and a webhoo
     await Deno.writeTextFile(`${directory}/bloated.json`, JSON.stringify({ metadata: bloated }));
     await Deno.writeTextFile(`${directory}/pod.json`, JSON.stringify({ status: podStatus }));
     await Deno.writeTextFile(`${directory}/webhook.json`, JSON.stringify(webhook));
-    await Deno.writeTextFile(`${directory}/state.sh`, await readStateScript(denoFiles));
+    await Deno.writeTextFile(
+      `${directory}/state.sh`,
+      await builtInPrograms(denoFiles).program("state"),
+    );
     const programs = [
       `ETCD=${await labProgram("etcd")}`,
       `API_SERVER=${await labProgram("kube-apiserver")}`,

@@ -2,7 +2,7 @@
 // needs: kube-controller-manager, kubeadm, kubectl
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { readStateScript } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
 import { parseNodes } from "../../../src/cluster/facts/cluster_state.ts";
 import { networkFiles } from "../../../src/spec/network/network_files.ts";
 import { until } from "../../support/until.ts";
@@ -152,7 +152,7 @@ Deno.test("a worker with an invalid boot ID does not stop the reboot of other no
     );
   await api.site.member.addFile(
     "/run/state.sh",
-    new TextEncoder().encode(await readStateScript(denoFiles)),
+    new TextEncoder().encode(await builtInPrograms(denoFiles).program("state")),
   );
   const marks = async () => {
     const { stdout } = await api.shell("source <(sed '$d' /run/state.sh); nodes");

@@ -1,7 +1,7 @@
 // needs: node namespaces
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { readPreflightScript } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 
 /** Tests that scripts on a node treat everything that another machine says as data, and limit its length. */
@@ -33,7 +33,7 @@ Deno.test("preflight does not calculate with text from a download server", async
   await using machine = await ScriptedNode.make();
   // A line feed in curl's error message starts a new line.
   await machine.addProgram("curl", `printf '%s\\n' '0 200 ' '1 0+index[${injection}] '`);
-  await machine.write("/run/preflight.sh", await readPreflightScript(denoFiles));
+  await machine.write("/run/preflight.sh", await builtInPrograms(denoFiles).program("preflight"));
   const { stdout } = await machine.node.shell("bash /run/preflight.sh <<<'fetch 2 - IA=='");
   assert.match(stdout, /"fetch":\[\{"status":200,"server":"","message":""\},\{"status":0,/);
   await assertNotInjected(machine);

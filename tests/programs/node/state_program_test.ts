@@ -1,7 +1,7 @@
 // needs: node namespaces, curl, openssl
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { readStateScript } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
 import { openStateSession } from "../../../src/cluster/facts/state_protocol.ts";
 import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
@@ -29,7 +29,7 @@ Deno.test("observeNodes() returns quickly if no part of a cluster is running", a
 });
 
 Deno.test("the state script answers several requests in one session", async () => {
-  const program = await readStateScript(denoFiles);
+  const program = await builtInPrograms(denoFiles).program("state");
   await using session = await openStateSession(processConnection(withoutNetwork), program, "m0");
   const empty = { members: "\n", health: "", statuses: "", listening: "" };
   assert.equal((await session.ask("etcd")).members, empty.members);
@@ -40,7 +40,11 @@ Deno.test("the state script reports the files and the control plane of a master"
   const asMaster = "mount -t tmpfs none /etc && mkdir /etc/kubernetes && " +
     'echo given >/etc/kubernetes/admin.conf && mkdir /etc/hakube && cp /etc/kubernetes/admin.conf /etc/hakube/kubeadm-init.yaml && exec "$@"';
   const connection = processConnection([...withoutNetwork, "--mount", "sh", "-c", asMaster, "-"]);
-  await using session = await openStateSession(connection, await readStateScript(denoFiles), "m0");
+  await using session = await openStateSession(
+    connection,
+    await builtInPrograms(denoFiles).program("state"),
+    "m0",
+  );
   const path = "/etc/kubernetes/admin.conf";
   const { given, files } = await session.ask("in_effect", path);
   assert.equal(given, "given\n");

@@ -1,7 +1,7 @@
 // needs: node namespaces, apt-get, gcc, kubeadm
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { readPreflightScript } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
 import { openPreflight } from "../../../src/preflight/preflight_protocol.ts";
 import { outputOf } from "../../support/run_program.ts";
 import { labProgram } from "../../support/lab_program.ts";
@@ -133,7 +133,11 @@ Deno.test("preflight finds what other people's software has left on a machine", 
   await node.write("/etc/resolv.conf", "search example.com\nnameserver 127.0.0.1\n");
   await node.node.shell("mount -t tmpfs -o noexec none /usr/local/bin");
   const connection = processConnection(node.node.enter);
-  await using session = await openPreflight(connection, await readPreflightScript(denoFiles), "m0");
+  await using session = await openPreflight(
+    connection,
+    await builtInPrograms(denoFiles).program("preflight"),
+    "m0",
+  );
   const profile = await session.ask("facts");
   assert.deepEqual(profile.packages, ["moby 1.1", "runc 1.1"]);
   assert.deepEqual((await session.ask("absent", "moby", "mob", "runc")).packages, ["mob"]);

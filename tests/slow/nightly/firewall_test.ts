@@ -1,7 +1,7 @@
 // needs: node namespaces, sshd, ssh, ip, iptables, nft, ufw, firewalld
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { readPreflightScript } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
 import { completeFirewall } from "../../../src/preflight/firewall.ts";
 import { openPreflight, type PreflightSession } from "../../../src/preflight/preflight_protocol.ts";
 import { checkIds } from "../../../src/preflight/preflight_checks.ts";
@@ -52,7 +52,7 @@ const addPod = `
     ip address add ${pod}/24 dev eth0; ip link set eth0 up; ip route add default via 10.32.0.1'
 `;
 
-const program = await readPreflightScript(denoFiles);
+const program = await builtInPrograms(denoFiles).program("preflight");
 
 const ports = ["tcp/22", "tcp/2379", "tcp/2380", "tcp/6443", "tcp/10250", "udp/8472", "tcp/9100"];
 

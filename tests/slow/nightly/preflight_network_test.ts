@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { denoRandom } from "../../../src/adapters/deno_random.ts";
-import { readPreflightScript } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
 import { allNodes, type ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
 import { runPreflight } from "../../../src/preflight/preflight.ts";
 import { openPreflight } from "../../../src/preflight/preflight_protocol.ts";
@@ -20,7 +20,7 @@ import { outputOf } from "../../support/run_program.ts";
 
 /** Runs the real preflight script on five nodes, each in its own network namespace. */
 
-const program = await readPreflightScript(denoFiles);
+const program = await builtInPrograms(denoFiles).program("preflight");
 
 const loadBalancer = "10.88.0.9";
 const definition = resolvedDefinition({

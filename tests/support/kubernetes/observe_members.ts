@@ -1,6 +1,6 @@
 import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { readStateScript } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
 import { observeNodes } from "../../../src/cluster/observe.ts";
 import { statusFacts, type StatusObservation } from "../../../src/cluster/status.ts";
 import type { SshConnection } from "../../../src/ports.ts";
@@ -16,7 +16,7 @@ export async function observeMembers(
     clock: denoClock,
     spec,
     nodes,
-    program: await readStateScript(denoFiles),
+    program: await builtInPrograms(denoFiles).program("state"),
     concurrency: 1,
     async withConnection(node, use) {
       const connection = connections[nodes.indexOf(node)];

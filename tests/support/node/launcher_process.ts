@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
-import { readTemplates } from "../../../src/assets/templates.ts";
+import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
 import { type BootInputs, packBundle, type RunSettings } from "../../../src/runs/bundle.ts";
 import {
   type LauncherAnswer,
@@ -13,7 +13,7 @@ import { LineReader } from "../../../src/runs/remote_script.ts";
 import type { NodeNamespace } from "./node_namespace.ts";
 
 /** `lib/launcher/main.sh`. */
-export const { launcher: launcherText } = await readTemplates(denoFiles);
+export const launcherText: string = await builtInPrograms(denoFiles).program("launcher");
 
 /** A launcher that runs on a node. Tests talk to it like hakube does. */
 export class LauncherProcess implements AsyncDisposable {

@@ -1,4 +1,4 @@
-import { readStateScript } from "../../../assets/templates.ts";
+import { builtInPrograms } from "../../../assets/scripts/library.ts";
 import { Tunnel, type TunnelObserver } from "../../../cluster/tunnel/tunnel.ts";
 import { PreconditionError } from "../../../errors.ts";
 import { asFinding } from "../../../finding.ts";
@@ -27,7 +27,7 @@ export async function runTunnel(
   resources.defer(() => ended.abort());
   const access = {
     connect: reached.connect,
-    program: await readStateScript(files),
+    program: await builtInPrograms(files).program("state"),
     clock,
     stop: ended.signal,
   };
@@ -39,7 +39,7 @@ export async function runTunnel(
   resources.use(await listen(options.port, (client) => tunnel.accept(client)));
   resources.defer(context.onInterrupt(() => ended.abort()));
   await tunnel.run().catch(async (error: unknown) => {
-    if (error instanceof PreconditionError) await assertReachedCluster(spec, masters, reached);
+    if (error instanceof PreconditionError) await assertReachedCluster(reached, masters);
     throw error;
   });
 }

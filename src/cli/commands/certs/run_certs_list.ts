@@ -82,7 +82,7 @@ async function queryCertificates(
   }
   await using access = await reachNodes(cluster.spec, nodes, options, context);
   const facts = { answers: answersTo("nodes", "certificates") };
-  return await observeReached(cluster.spec, nodes, facts, access, context.ports);
+  return await observeReached(access, nodes, facts);
 }
 
 export type CertificateList = DocumentFields<typeof certificateListDocument>;

@@ -114,7 +114,7 @@ async function compareWithNodes(
   // The masters know what the cluster stores.
   const withMasters = [...new Set([...spec.definition.masters, ...nodes])];
   await using access = await reachNodes(spec, withMasters, options, context);
-  const observed = await observeReached(spec, withMasters, inEffect, access, context.ports);
+  const observed = await observeReached(access, withMasters, inEffect);
   const secrets = await readUsableSecrets(spec.definition, options.path, context);
   const names = new Set(namesOf(nodes));
   const failures = [...observed.failures].filter(([name]) => names.has(name));
@@ -137,7 +137,7 @@ async function compareWithNodes(
       ...access.assets?.clusterRecord && isUnreadable(observed.kubernetesNodes)
         ? [unchecked(describeUnreadable(observed.kubernetesNodes))]
         : [],
-      ...await compareLiveAddons(spec, observed, secrets, access, context),
+      ...await compareLiveAddons(observed, secrets, access),
     ].map((one) => ({
       ...one,
       message: withDefinition([one.message], clusterArguments(options.path, options.assetsDir))
@@ -154,14 +154,13 @@ function isListed({ rule, repair }: Difference): boolean {
 
 /** The add-ons that `apply` would change, and the fields that someone has edited. It shows no values, because they can be secret. */
 async function compareLiveAddons(
-  { definition }: ClusterSpec,
   observed: ObservedState,
   { addonFiles }: UserSecrets,
   access: ReachedNodes,
-  { ports }: CommandContext,
 ): Promise<Difference[]> {
+  const { definition } = access.spec;
   const masters = namesOf(definition.masters).filter((name) => observed.nodes.has(name));
-  const addons = await readAddons(definition, masters, access, ports);
+  const addons = await readAddons(access, masters);
   if (addons === undefined) return [];
   if (addons.installed === undefined) return [unchecked("the add-ons could not be read")];
   return [

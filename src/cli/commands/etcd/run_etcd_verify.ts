@@ -1,6 +1,5 @@
 import { basename } from "node:path";
 import { builtInPrograms } from "../../../assets/scripts/library.ts";
-import { readSnapshotScript } from "../../../assets/templates.ts";
 import type { LoadedCluster, WorkContext } from "../../../cluster/live_cluster.ts";
 import {
   describeLackOfSpace,
@@ -164,7 +163,7 @@ async function runTrial(
 ): Promise<ReturnType<typeof checkTrial>> {
   const { files } = work.ports;
   const progress = transferProgress(nodeName, work);
-  const program = await readSnapshotScript(files);
+  const program = await builtInPrograms(files).program("snapshot");
   await using session = await SnapshotSession.open(connection, program, nodeName);
   const upload = { size, sha256, pieces: files.readChunks(path) };
   const answer = await session.tryRestore(upload, trialSecret(contents), (sent) => {

@@ -8,11 +8,7 @@ import {
   statusFacts,
   type StatusObservation,
 } from "../../../cluster/status.ts";
-import {
-  allNodes,
-  type ClusterDefinition,
-  type NodeDefinition,
-} from "../../../definition/cluster_definition.ts";
+import { allNodes, type ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import {
   type ClusterStatus,
   clusterStatusSchema,
@@ -22,9 +18,7 @@ import {
 import { exitCodes, unreachableMastersError } from "../../../errors.ts";
 import { jsonDocument } from "../../../json_document.ts";
 import { MirrorReader } from "../../../pack/mirror_status.ts";
-import type { Ports, SshConnection } from "../../../ports.ts";
 import type { UserSecrets } from "../../../runs/bundle.ts";
-import type { ClusterSpec } from "../../../spec/spec.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import { clusterArguments, withDefinition } from "../../output/error_report.ts";
 import { printDocument } from "../../output/terminal.ts";
@@ -64,24 +58,13 @@ export async function runStatus(
   const { ports } = context;
   const { spec } = await openFiles(path, options, context);
   const { definition } = spec;
-  await using access = await reachNodes(
-    spec,
-    allNodes(definition),
-    { ...options, timeoutSeconds, toleratesUnknownHosts: true },
-    context,
-  );
+  const nodes = allNodes(definition);
+  const login = { ...options, timeoutSeconds, toleratesUnknownHosts: true };
+  await using access = await reachNodes(spec, nodes, login, context);
   const mirrors = new MirrorReader(definition, ports);
   const secrets = await readUsableSecrets(definition, path, context);
   const signingKeys = new SigningKeyReader({ definition, credentials: secrets.credentials }, ports);
-  const readMore = together(mirrors.read, signingKeys.read);
-  const observed = await observeReached(
-    spec,
-    allNodes(definition),
-    statusFacts,
-    access,
-    ports,
-    readMore,
-  );
+  const observed = await observeReached(access, nodes, statusFacts, mirrors.read, signingKeys.read);
   assertMasterReached(definition, observed);
   const { assets } = access;
   const background = {
@@ -90,8 +73,8 @@ export async function runStatus(
     mirrors: mirrors.status(),
     endingKeys: signingKeys.endingKeys,
   };
-  const absence = await checkExistence(spec, observed, access, options);
-  const differences = await findDifferences(spec, observed, secrets, access, ports);
+  const absence = await checkExistence(observed, access, options);
+  const differences = await findDifferences(observed, secrets, access);
   const found = checkCluster(observed, background, differences);
   const status = withDefinitionPath(
     { ...found, findings: [...absence, ...found.findings] },
@@ -106,15 +89,16 @@ export async function runStatus(
  * @throws NoClusterError
  */
 async function checkExistence(
-  spec: ClusterSpec,
   { etcd, failures }: StatusObservation,
   access: ReachedNodes,
   { json }: ReadOptions,
 ): Promise<StatusFinding[]> {
   if (etcd.kind === "known") return [];
-  const reached = allNodes(spec.definition).filter(({ nodeName }) => !failures.has(nodeName));
+  const reached = allNodes(access.spec.definition).filter(({ nodeName }) =>
+    !failures.has(nodeName)
+  );
   try {
-    await assertReachedCluster(spec, reached, access);
+    await assertReachedCluster(access, reached);
     return [];
   } catch (error) {
     if (!(error instanceof NoClusterError && json)) throw error;
@@ -124,27 +108,17 @@ async function checkExistence(
 
 /** Compares the nodes and the add-ons with the definition, as `hakube apply` does. */
 async function findDifferences(
-  spec: ClusterSpec,
   observed: StatusObservation,
   secrets: UserSecrets,
   access: ReachedNodes,
-  ports: Ports,
 ): Promise<StatusFinding[]> {
-  const { definition } = spec;
+  const { spec, spec: { definition } } = access;
   // Without a master whose API server is ready, the rules have found that problem already.
-  const addons = await readAddons(definition, readyMasters(definition, observed), access, ports);
+  const addons = await readAddons(access, readyMasters(definition, observed));
   return [
     ...checkDifferences(await compareCluster(spec, observed, access.assets, secrets)),
     ...addons ? checkAddons(definition, addons.installed, addons.edits, secrets.addonFiles) : [],
   ];
-}
-
-type NodeReader = (node: NodeDefinition, connection: SshConnection) => Promise<void>;
-
-function together(...readers: readonly NodeReader[]): NodeReader {
-  return async (node, connection) => {
-    await Promise.all(readers.map((read) => read(node, connection)));
-  };
 }
 
 function printStatus(

@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import { createEd25519KeyFile, extractPublicKey } from "../../../assets/openssh_key.ts";
-import { readAuthorizeKeyScript } from "../../../assets/templates.ts";
+import { builtInPrograms } from "../../../assets/scripts/library.ts";
 import type { NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { ConnectionError, UsageError } from "../../../errors.ts";
 import type { SshConnection } from "../../../ports.ts";
@@ -40,7 +40,7 @@ export async function createAndCopyKey(
     await files.makeDirectory(dirname(expanded), 0o700);
     await writeNew(`${expanded}.pub`, `${publicKey}\n`, 0o644);
     await writeNew(expanded, key, 0o600);
-    const program = await readAuthorizeKeyScript(files);
+    const program = await builtInPrograms(files).program("authorize_key");
     const codes = await Promise.all(
       connections.map(({ connection }) => authorizeKey(connection, program, publicKey)),
     );
