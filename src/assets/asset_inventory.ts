@@ -9,7 +9,7 @@ export interface AssetFile {
   readonly path: string;
   /**
    * `source`: cannot be recreated, so it is never replaced. `derived`: created from sources. `script`: a boot script.
-   * `shared`: a file that boot scripts and operations load. `note`: not used on nodes.
+   * `shared`: a file that scripts load. `note`: not used on nodes.
    */
   readonly kind: "source" | "derived" | "script" | "shared" | "note";
   readonly mode: 0o600 | 0o644;

@@ -39,7 +39,7 @@ export interface RenderPreview {
   readonly onlyScripts: boolean;
   /** The file system as it would be afterwards. */
   readonly files: Files;
-  /** The library and the values for operations, by their path next to the boot scripts. */
+  /** The library and the values for the scripts of operations, by their path next to the boot scripts. */
   readonly sharedFiles: ReadonlyMap<string, string>;
   /** A node's new boot script. */
   script(nodeName: string): Promise<string>;

@@ -24,11 +24,11 @@ import type { Templates } from "./templates.ts";
 /** Renders the scripts of a spec. The same arguments give the same bytes. */
 export interface ScriptRenderer {
   bootScript(nodeSpec: NodeSpec, loginPublicKey: string): string;
-  /** The library, the values for operations, and the add-ons, by their path next to the boot scripts. */
+  /** The library, the values for the scripts of operations, and the add-ons, by their path next to the boot scripts. */
   readonly sharedFiles: ReadonlyMap<string, string>;
 }
 
-/** Path of the values for operations, next to the boot scripts. */
+/** Path of the values for the scripts of operations, next to the boot scripts. */
 export const operationValuesFile = "cluster/operations.sh";
 
 /** Path of the copy of `applicationCheck.script`, next to the boot scripts. */

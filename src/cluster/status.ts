@@ -160,7 +160,7 @@ export function checkDifferences(differences: readonly Difference[]): StatusFind
     ),
     ...noteDefaults(new Set(inSettings(defaults).map(({ setting }) => setting)).size),
     ...noteScripts(scripts),
-    ...noteRepair(others.filter(({ repair }) => repair !== "none")),
+    ...noteFix(others.filter(({ fixedBy }) => fixedBy !== "none")),
   ];
 }
 
@@ -184,7 +184,7 @@ function noteScripts(scripts: readonly Difference[]): StatusFinding[] {
   )];
 }
 
-function noteRepair(differences: readonly Difference[]): StatusFinding[] {
+function noteFix(differences: readonly Difference[]): StatusFinding[] {
   if (differences.length === 0) return [];
   const message = inSettings(differences).some(({ isManual }) => isManual)
     ? "add the settings that you want to keep to the definition; to remove the others, and to " +

@@ -7,7 +7,7 @@ import type { NodeOutcome } from "../runs/run_events.ts";
 import { type CheckedPlan, waitUntilAllowed } from "./check_work.ts";
 import { type PlanDocument, type Stage, workOf } from "./plan.ts";
 import { onlyPlanned } from "./planned_scripts.ts";
-import { anyMaster, OperationSequence } from "./sequence.ts";
+import { anyCoordinator, RunSequence } from "./sequence.ts";
 import { procedureOf } from "./stage_runs.ts";
 import { waitForRestartedPods } from "./wait_for_pods.ts";
 
@@ -44,13 +44,13 @@ export async function carryOut(
   observer: PlanObserver,
   isFresh: boolean,
 ): Promise<PlanResult> {
-  const total = new OperationSequence(cluster.runs);
+  const total = new RunSequence(cluster.runs);
   const { stages } = plan;
   const nodesOf = (stage: Stage): string[] => affectedNodes(stage, cluster);
   for (const [index, stage] of stages.entries()) {
     const { nodes, scripts, run } = procedureOf(stage.runs);
     const runs = stage.spec === undefined ? cluster.runs : cluster.runs.withSpec(stage.spec);
-    const sequence = new OperationSequence(onlyPlanned(runs, scripts), cluster.show);
+    const sequence = new RunSequence(onlyPlanned(runs, scripts), cluster.show);
     let error: unknown;
     try {
       if (cluster.stop.aborted) throw new InterruptedError(`stopped before: ${stage.title}`);
@@ -58,7 +58,7 @@ export async function carryOut(
       observer.startStage({ title: stage.title, nodes: nodesOf(stage) }, index + 1, stages.length);
       if (index > 0 || !isFresh) await checkAgain(stage, cluster);
       if (plan.showsStagePlans && stage.document) observer.showDocument(await stage.document());
-      if (nodes.includes(anyMaster)) sequence.coordinator = await findCoordinator(cluster);
+      if (nodes.includes(anyCoordinator)) sequence.coordinator = await findCoordinator(cluster);
       await stage.before?.();
       await run(sequence);
       if (sequence.failed === undefined) await stage.after?.();
@@ -101,7 +101,7 @@ async function checkAgain(stage: Stage, cluster: LiveCluster): Promise<void> {
 async function verifyResult(
   plan: CheckedPlan,
   cluster: LiveCluster,
-  total: OperationSequence,
+  total: RunSequence,
 ): Promise<PlanResult> {
   for (const { node, error } of plan.failedLogins) {
     if (plan.concerns?.includes(node)) total.add(unreachableOutcome(node, error));
@@ -118,7 +118,7 @@ async function verifyResult(
 /** Work that any master could have done counts for the first one. */
 function affectedNodes({ runs }: Stage, { masters }: LiveCluster): string[] {
   const first = masters.slice(0, 1).map(({ node }) => node.nodeName);
-  return procedureOf(runs).nodes.flatMap((name) => name === anyMaster ? first : name);
+  return procedureOf(runs).nodes.flatMap((name) => name === anyCoordinator ? first : name);
 }
 
 /** Earlier stages change the record of the cluster. But another user may have rendered another definition, too. */

@@ -60,18 +60,18 @@ async function assertPlanIsAllowed(
   cluster: LiveCluster,
 ): Promise<void> {
   const planned = stages.length > 0
-    ? stages.map((stage) => ({ all: workOf(stage), repairs: stage.repairs }))
-    : [{ all: ifIdle, repairs: [] }];
+    ? stages.map((stage) => ({ all: workOf(stage), changes: stage.changes }))
+    : [{ all: ifIdle, changes: [] }];
   const masters = new Set(namesOf(cluster.spec.definition.masters));
-  let repaired = new Set<string>();
+  let changed = new Set<string>();
   let seen = observed;
-  for (const { all, repairs = [] } of planned) {
-    // A new or repaired master can cure almost anything, such as a lost quorum or nodes that are not Ready.
-    const isForeseeable = repaired.isDisjointFrom(masters);
+  for (const { all, changes = [] } of planned) {
+    // A new or changed master can cure almost anything, such as a lost quorum or nodes that are not Ready.
+    const isForeseeable = changed.isDisjointFrom(masters);
     for (const work of all) {
       if (!isForeseeable && !hasLastingRules(work.kind)) continue;
       seen = await observeFor([work], cluster, seen);
-      const rest = { ...work, nodes: work.nodes.filter((name) => !repaired.has(name)) };
+      const rest = { ...work, nodes: work.nodes.filter((name) => !changed.has(name)) };
       const lasting = obstaclesOf(work, seen, cluster).filter(({ isLasting }) => isLasting);
       const others = isForeseeable
         ? obstaclesOf(rest, seen, cluster).filter(({ isLasting }) => !isLasting)
@@ -79,7 +79,7 @@ async function assertPlanIsAllowed(
       const obstacles = [...lasting, ...others];
       refuse(work, obstacles, seen, cluster);
     }
-    repaired = repaired.union(new Set(repairs));
+    changed = changed.union(new Set(changes));
   }
 }
 

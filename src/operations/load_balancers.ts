@@ -41,6 +41,6 @@ export async function loadBalancerStages(
     details: [...names, ...type === "local" ? [describeRestart("hakube-api-proxy", names)] : []],
     spec,
     // keepalived on a joining master would claim the virtual IP if another master did not know it.
-    runs: [{ operation: "load_balancer", nodes: names, isLast: true, mayBeOff: type === "local" }],
+    runs: [{ script: "load_balancer", nodes: names, isLast: true, mayBeOff: type === "local" }],
   }];
 }

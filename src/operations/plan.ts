@@ -88,8 +88,8 @@ export type Confirmation =
 /** One section of a plan. It starts only after all earlier ones have succeeded. */
 export interface Stage extends StageGuards {
   readonly title: string;
-  /** Names of the nodes that it installs, removes or repairs. Their present state says nothing about later stages. */
-  readonly repairs?: readonly string[];
+  /** Names of the nodes that it installs, removes or fixes. Their present state says nothing about later stages. */
+  readonly changes?: readonly string[];
   /** One line each, for the plan. */
   readonly details: readonly string[];
   /** More lines, which `--verbose` shows instead. */
@@ -147,7 +147,7 @@ export function workOf(
   if (rescue !== undefined) return [];
   const { scripts, nodes: all } = procedureOf(runs);
   const mayRepair = alsoNeeds.flatMap((work) => work.mayRepair ?? []);
-  const ofScripts = [...Map.groupBy(scripts, ({ operation }) => operation)].flatMap(
+  const ofScripts = [...Map.groupBy(scripts, ({ name }) => name)].flatMap(
     ([name, same]): Work[] => {
       const [kind, nodes] = [workKindOf(name), new Set(same.flatMap(({ nodes = all }) => nodes))];
       return kind === undefined ? [] : [{ kind, nodes: [...nodes], mayRepair }];

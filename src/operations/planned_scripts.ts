@@ -1,10 +1,10 @@
 import { z } from "zod";
 import type { ScriptInputs, ScriptRuns } from "../runs/script_runs.ts";
-import type { OperationName } from "../spec/scripts.ts";
+import type { ScriptName } from "../spec/scripts.ts";
 
 /** A file in `lib/operations` that a stage can run. */
 export interface PlannedScript {
-  readonly operation: OperationName;
+  readonly name: ScriptName;
   /** Those that the plan decides. Others depend on the node, or on what hakube finds on its way. */
   readonly parameters: ScriptInputs;
   /** Names of the nodes that run it. Default: any node of its stage. */
@@ -39,6 +39,13 @@ export const scriptsField = {
   ),
 };
 
+/** A script as the field `scripts` has it. */
+export function scriptFields(
+  { name, parameters }: PlannedScript,
+): { operation: string; parameters: ScriptInputs } {
+  return { operation: name, parameters };
+}
+
 /** Values for a script. It gets `yes` or `no` for a boolean. */
 export type ScriptValues = Readonly<Record<string, string | number | boolean>>;
 
@@ -51,30 +58,30 @@ export function toInputs(values: ScriptValues): ScriptInputs {
 
 /**
  * Names the scripts of a procedure that get the same parameters.
- * @param operations `false` stands for one that the stage does not need this time
+ * @param names `false` stands for one that the stage does not need this time
  */
 export function scriptsOf(
-  operations: readonly (OperationName | false)[],
+  names: readonly (ScriptName | false)[],
   values: ScriptValues = {},
 ): PlannedScript[] {
   const parameters = toInputs(values);
-  return operations.flatMap((operation) => operation === false ? [] : [{ operation, parameters }]);
+  return names.flatMap((name) => name === false ? [] : [{ name, parameters }]);
 }
 
 /** Removes repetitions from a list of scripts, and leaves out their nodes. */
 export function distinctScripts(scripts: readonly PlannedScript[]): PlannedScript[] {
-  const plain = scripts.map(({ operation, parameters }) => ({ operation, parameters }));
+  const plain = scripts.map(({ name, parameters }) => ({ name, parameters }));
   return [...new Map(plain.map((script) => [JSON.stringify(script), script])).values()];
 }
 
 /** One line for each set of parameters, with the files that get them. */
-export function describeOperations(scripts: readonly PlannedScript[]): string[] {
+export function listScripts(scripts: readonly PlannedScript[]): string[] {
   const groups = Map.groupBy(
     scripts,
     ({ parameters }) => Object.entries(parameters).map((pair) => pair.join("=")).join(" "),
   );
   return [...groups].map(([words, group]) =>
-    `  ${group.map(({ operation }) => `${operation}.sh`).join(", ")}${words && ` with ${words}`}`
+    `  ${group.map(({ name }) => `${name}.sh`).join(", ")}${words && ` with ${words}`}`
   );
 }
 
@@ -84,13 +91,13 @@ export function onlyPlanned(
   scripts: readonly PlannedScript[],
 ): Pick<ScriptRuns, "run"> {
   return {
-    async run(node, operation, inputs = {}, onMessage) {
+    async run(node, name, inputs = {}, onMessage) {
       const isPlanned = scripts.some((script) =>
-        script.operation === operation &&
+        script.name === name &&
         Object.entries(script.parameters).every(([name, value]) => inputs[name] === value)
       );
-      if (!isPlanned) throw new Error(`the plan has no script ${operation} with these parameters`);
-      return await runs.run(node, operation, inputs, onMessage);
+      if (!isPlanned) throw new Error(`the plan has no script ${name} with these parameters`);
+      return await runs.run(node, name, inputs, onMessage);
     },
   };
 }

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { skippedOutcome } from "../runs/node_outcome.ts";
-import { describeOperations, distinctScripts, onlyPlanned, scriptsOf } from "./planned_scripts.ts";
+import { distinctScripts, listScripts, onlyPlanned, scriptsOf } from "./planned_scripts.ts";
 
 const scripts = [
   ...scriptsOf(["drain_nodes", false, "upgrade_node"], { drainSeconds: 300, force: false }),
   ...scriptsOf(["uncordon_nodes"]),
 ];
 
-Deno.test("describeOperations() names each script once, with its parameters", () => {
-  assert.deepEqual(describeOperations(distinctScripts([...scripts, ...scripts])), [
+Deno.test("listScripts() names each script once, with its parameters", () => {
+  assert.deepEqual(listScripts(distinctScripts([...scripts, ...scripts])), [
     "  drain_nodes.sh, upgrade_node.sh with drainSeconds=300 force=no",
     "  uncordon_nodes.sh",
   ]);

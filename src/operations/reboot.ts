@@ -286,12 +286,12 @@ function rebootRollout(
     [...masters, ...workers.flat()].map(({ node, bootId }) => [node, bootId]),
   );
   const mark: Run = {
-    operation: "plan_reboot",
+    script: "plan_reboot",
     nodes: [coordinator],
     inputs: () => ({ nodes: [...bootIds.keys()].join(" "), request }),
   };
   const reboot = (nodes: readonly RebootingNode[]): Run => ({
-    operation: "reboot_node",
+    script: "reboot_node",
     nodes: nodes.map(({ node }) => node),
     parameters: { drainSeconds, ...ifNeeded && command !== "" && { ifNeeded } },
     inputs: (node) => ({
@@ -302,7 +302,7 @@ function rebootRollout(
   });
   return {
     preparations: resumes ? [] : [mark],
-    groups: [
+    runs: [
       { ...reboot(masters), drain: "itself" },
       { ...reboot(workers.flat()), drain: "by-master", width: workers[0]?.length },
     ],

@@ -11,7 +11,7 @@ import {
   rebootPlan,
   type RebootRequest,
 } from "./reboot.ts";
-import { OperationSequence } from "./sequence.ts";
+import { RunSequence } from "./sequence.ts";
 import { procedureOf } from "./stage_runs.ts";
 
 const updates = { maxUnavailable: 1, names: [], command: "apt-get upgrade", drainSeconds: 300 };
@@ -39,13 +39,13 @@ function nodes(boots: Readonly<Record<string, string>> = {}) {
 /** Reboots nodes. The first run whose log line starts with `failing` fails. @returns one log line per run */
 async function play(plan: RebootPlan, failing?: string): Promise<string[]> {
   const log: string[] = [];
-  const run = (node: string, operation: string, inputs: ScriptInputs = {}) => {
-    const text = [node, operation, inputs["nodes"] ?? inputs["boot"]].join(" ");
+  const run = (node: string, script: string, inputs: ScriptInputs = {}) => {
+    const text = [node, script, inputs["nodes"] ?? inputs["boot"]].join(" ");
     log.push(text);
     const state = text.startsWith(failing ?? "none") ? "failed" as const : "ok" as const;
     return Promise.resolve({ ...skippedOutcome(node, ""), state });
   };
-  const sequence = new OperationSequence({ run });
+  const sequence = new RunSequence({ run });
   for (
     const stage of rebootPlan(resolvedDefinition(), plan, "m0", updates, plainControls).stages
   ) {

@@ -1,28 +1,28 @@
 import { mergedOutcome, skippedOutcome } from "../runs/node_outcome.ts";
 import type { NodeOutcome, OnMessage, OnProgress } from "../runs/run_events.ts";
 import type { ScriptInputs, ScriptRuns } from "../runs/script_runs.ts";
-import type { OperationName } from "../spec/scripts.ts";
+import type { ScriptName } from "../spec/scripts.ts";
 
-/** Stands for a master that works when its stage starts. The plan cannot name one if earlier stages change masters. */
-export const anyMaster = "*";
+/** Stands for the coordinator, a master that works when its stage starts. The plan cannot name one if earlier stages change masters. */
+export const anyCoordinator = "*";
 
-/** Several operations on the same nodes. Nothing new starts after the first that does not succeed. */
-export class OperationSequence {
+/** Several scripts on the same nodes. Nothing new starts after the first that does not succeed. */
+export class RunSequence {
   readonly runs: Pick<ScriptRuns, "run">;
   readonly #outcomes = new Map<string, NodeOutcome>();
   #failed: string | undefined;
   readonly #onEvent: OnProgress;
-  /** The name of the master that {@link anyMaster} stands for. */
-  coordinator: string = anyMaster;
+  /** The name of the master that {@link anyCoordinator} stands for. */
+  coordinator: string = anyCoordinator;
 
   constructor(runs: Pick<ScriptRuns, "run">, onEvent: OnProgress = () => {}) {
     this.runs = runs;
     this.#onEvent = onEvent;
   }
 
-  /** Replaces {@link anyMaster}, and returns other names as they are. */
+  /** Replaces {@link anyCoordinator}, and returns other names as they are. */
   nameOf(node: string): string {
-    return node === anyMaster ? this.coordinator : node;
+    return node === anyCoordinator ? this.coordinator : node;
   }
 
   /** Whether this node has run something, and all of it has succeeded. */
@@ -30,12 +30,12 @@ export class OperationSequence {
     return this.#outcomes.get(node)?.state === "ok";
   }
 
-  /** One outcome per node, which includes all its operations. */
+  /** One outcome per node, which includes all its scripts. */
   get outcomes(): NodeOutcome[] {
     return [...this.#outcomes.values()];
   }
 
-  /** The first node on which an operation did not succeed. */
+  /** The first node on which a script did not succeed. */
   get failed(): string | undefined {
     return this.#failed;
   }
@@ -45,20 +45,20 @@ export class OperationSequence {
     this.add(this.#skip(node) ?? await task());
   }
 
-  /** The same for one operation. */
-  run(node: string, operation: OperationName, inputs: ScriptInputs = {}): Promise<void> {
-    return this.attempt(node, () => this.runs.run(node, operation, inputs));
+  /** The same for one script. */
+  run(node: string, script: ScriptName, inputs: ScriptInputs = {}): Promise<void> {
+    return this.attempt(node, () => this.runs.run(node, script, inputs));
   }
 
-  /** Runs an operation on these nodes at the same time. @returns whether everything has succeeded so far */
+  /** Runs a script on these nodes at the same time. @returns whether everything has succeeded so far */
   async runAll(
     nodes: readonly string[],
-    operation: OperationName,
+    script: ScriptName,
     inputs: ScriptInputs = {},
     onMessage?: OnMessage,
   ): Promise<boolean> {
     const run = async (node: string) =>
-      this.#skip(node) ?? await this.runs.run(node, operation, inputs, onMessage);
+      this.#skip(node) ?? await this.runs.run(node, script, inputs, onMessage);
     this.add(...await Promise.all(nodes.map(run)));
     return this.#failed === undefined;
   }

@@ -98,7 +98,7 @@ function startStages(mirrors: readonly Mirror[]): Stage[] {
     )
     .map(({ master }) => master.node.nodeName);
   if (nodes.length === 0) return [];
-  const runs = [{ operation: "start_mirror", nodes }] as const;
+  const runs = [{ script: "start_mirror", nodes }] as const;
   return [{
     title: "start the mirrors",
     details: nodes,

@@ -1,8 +1,8 @@
 import type { NodeOutcome, OnMessage } from "../runs/run_events.ts";
 import type { ScriptRuns } from "../runs/script_runs.ts";
-import type { OperationName } from "../spec/scripts.ts";
+import type { ScriptName } from "../spec/scripts.ts";
 import { type PlannedScript, type ScriptValues, toInputs } from "./planned_scripts.ts";
-import type { OperationSequence } from "./sequence.ts";
+import type { RunSequence } from "./sequence.ts";
 
 /**
  * A stage lists its runs. The plan shows this list, and hakube carries out the same list, so the two cannot differ.
@@ -10,8 +10,8 @@ import type { OperationSequence } from "./sequence.ts";
 
 /** One script, on one or more nodes at the same time. It starts only if all earlier runs have succeeded. */
 export interface Run {
-  readonly operation: OperationName;
-  /** Their names. One of them may be `anyMaster`. */
+  readonly script: ScriptName;
+  /** Their names. One of them may be `anyCoordinator`. */
   readonly nodes: readonly string[];
   /** The values that the plan shows. */
   readonly parameters?: ScriptValues;
@@ -34,7 +34,7 @@ export interface Procedure {
   readonly scripts: readonly PlannedScript[];
   /** Names of the nodes that it drains. Those of one list are drained at the same time. */
   readonly drains?: readonly (readonly string[])[];
-  readonly run: (sequence: OperationSequence) => Promise<void>;
+  readonly run: (sequence: RunSequence) => Promise<void>;
 }
 
 /** Makes one run for each node, so that the nodes change one after another. */
@@ -55,29 +55,29 @@ export function procedureOf(runs: readonly Run[] | Procedure): Procedure {
 /** The scripts that these runs start. */
 export function scriptsIn(runs: readonly Run[]): PlannedScript[] {
   return runs.filter(({ nodes }) => nodes.length > 0)
-    .map(({ operation, nodes, parameters = {} }) => ({
-      operation,
+    .map(({ script, nodes, parameters = {} }) => ({
+      name: script,
       nodes,
       parameters: toInputs(parameters),
     }));
 }
 
 /** Carries out runs in their order. After a failure, the sequence marks the remaining nodes as not started. */
-export async function runInOrder(sequence: OperationSequence, runs: readonly Run[]): Promise<void> {
+export async function runInOrder(sequence: RunSequence, runs: readonly Run[]): Promise<void> {
   for (const run of runs) await runTogether(sequence, run);
 }
 
 /** Starts a run on one node, whatever has happened before. */
 export async function startRun(
   runs: Pick<ScriptRuns, "run">,
-  { operation, parameters, inputs, onMessage }: Run,
+  { script, parameters, inputs, onMessage }: Run,
   node: string,
 ): Promise<NodeOutcome> {
   const values = { ...await inputs?.(node), ...parameters };
-  return await runs.run(node, operation, toInputs(values), onMessage);
+  return await runs.run(node, script, toInputs(values), onMessage);
 }
 
-async function runTogether(sequence: OperationSequence, run: Run): Promise<void> {
+async function runTogether(sequence: RunSequence, run: Run): Promise<void> {
   const nodes = run.nodes.map((node) => sequence.nameOf(node));
   await Promise.all(nodes.map((node) => {
     const start = (): Promise<NodeOutcome> => startRun(sequence.runs, run, node);

@@ -121,7 +121,7 @@ function releaseStage({ spec, runs }: LiveCluster, nodes: readonly NodeDefinitio
     title: "stop keepalived on masters that are not in the definition",
     details: nodes.map(({ nodeName, privateIP }) => `${nodeName} (${privateIP})`),
     spec: clusterSpec({ ...definition, masters: [...definition.masters, ...nodes] }),
-    runs: oneByOne({ operation: "release_address", nodes: names, isLast: true }),
+    runs: oneByOne({ script: "release_address", nodes: names, isLast: true }),
     // The user may switch these machines off while the other stages run.
     async after() {
       for (const name of names) await runs.disconnect(name);

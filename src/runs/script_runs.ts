@@ -10,7 +10,7 @@ import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import type { ConnectionError } from "../errors.ts";
 import type { Ports } from "../ports.ts";
 import { addonSecrets } from "../spec/addons/addon_secrets.ts";
-import { type OperationName, operationSecrets } from "../spec/scripts.ts";
+import { type ScriptName, scriptSecrets } from "../spec/scripts.ts";
 import { type ClusterSpec, getNodeSpec, type SecretSpec } from "../spec/spec.ts";
 import {
   bundleSecrets,
@@ -135,7 +135,7 @@ export class ScriptRuns implements AsyncDisposable {
     this.#shared.failures.set(nodeName, failure);
   }
 
-  /** Uses the same connections, but gives operations the values of another spec. */
+  /** Uses the same connections, but gives scripts the values of another spec. */
   withSpec(spec: ClusterSpec): ScriptRuns {
     return new ScriptRuns({ ...this.#options, spec }, this.#shared);
   }
@@ -185,26 +185,26 @@ export class ScriptRuns implements AsyncDisposable {
   /** Runs one of the scripts in `lib/operations/` on a node of a running cluster. */
   async run(
     nodeName: string,
-    operation: OperationName,
+    name: ScriptName,
     inputs: ScriptInputs = {},
     onMessage: OnMessage = () => {},
   ): Promise<NodeOutcome> {
     const { spec, scripts } = this.#options;
     return await this.runScript(nodeName, {
-      phase: operation,
-      name: `${operation.replaceAll("_", "-")}-${++this.#shared.count}`,
+      phase: name,
+      name: `${name.replaceAll("_", "-")}-${++this.#shared.count}`,
       inputs: () => inputs,
-      code: () => scripts.operation(operation, nodeName, inputs, spec),
-      secrets: this.#secretsOf(nodeName, operation),
+      code: () => scripts.script(name, nodeName, inputs, spec),
+      secrets: this.#secretsOf(nodeName, name),
       onMessage,
     });
   }
 
-  /** The bundle of an operation, for a session that calls one of its functions to read something. */
-  async bundle(node: string, operation: OperationName, inputs: ScriptInputs): Promise<Uint8Array> {
+  /** The bundle of a script, for a session that calls one of its functions to read something. */
+  async bundle(node: string, name: ScriptName, inputs: ScriptInputs): Promise<Uint8Array> {
     const { spec, scripts, userSecrets, startedBy } = this.#options;
-    const { script, companions } = await scripts.operation(operation, node, inputs, spec);
-    const secrets = await bundleSecrets(spec, this.#secretsOf(node, operation), {
+    const { script, companions } = await scripts.script(name, node, inputs, spec);
+    const secrets = await bundleSecrets(spec, this.#secretsOf(node, name), {
       ...this.#options,
       ...userSecrets,
     });
@@ -212,7 +212,7 @@ export class ScriptRuns implements AsyncDisposable {
       ...inputs,
       runId: this.#shared.id,
       node,
-      phase: operation,
+      phase: name,
       loginUser: "",
       startedBy,
     };
@@ -220,11 +220,11 @@ export class ScriptRuns implements AsyncDisposable {
   }
 
   /** An operation that cannot do without one of the user's files has checked it in its plan. */
-  #secretsOf(nodeName: string, operation: OperationName): SecretSpec[] {
+  #secretsOf(nodeName: string, name: ScriptName): SecretSpec[] {
     const { spec, userSecrets } = this.#options;
     return [
-      ...operationSecrets(operation, getNodeSpec(spec, nodeName)),
-      ...operation === "addons" ? addonSecrets(spec.definition) : [],
+      ...scriptSecrets(name, getNodeSpec(spec, nodeName)),
+      ...name === "addons" ? addonSecrets(spec.definition) : [],
     ].filter((secret) => isAvailable(secret, userSecrets));
   }
 

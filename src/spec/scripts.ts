@@ -66,7 +66,7 @@ interface ScriptEntry {
  * The scripts that change a running cluster. Each is a file `lib/operations/NAME.sh`, where the function `NAME_steps`
  * lists the steps.
  */
-const operations = {
+const scripts = {
   adopt: {
     work: "adopt",
     secrets: (secret) => secret.installAs !== undefined || mirrorLogins(secret),
@@ -129,22 +129,22 @@ const operations = {
   verify: { work: "harmless" },
 } as const satisfies Readonly<Record<string, ScriptEntry>>;
 
-export type OperationName = keyof typeof operations;
+export type ScriptName = keyof typeof scripts;
 
-/** Names of all operations. */
-export const operationNames = Object.keys(operations) as OperationName[];
+/** Names of all scripts in the table. */
+export const scriptNames = Object.keys(scripts) as ScriptName[];
 
-/** The node's secrets that an operation needs. */
-export function operationSecrets(
-  operation: OperationName,
+/** The node's secrets that a script needs. */
+export function scriptSecrets(
+  name: ScriptName,
   { secrets }: NodeSpec,
 ): SecretSpec[] {
-  const entry: ScriptEntry = operations[operation];
+  const entry: ScriptEntry = scripts[name];
   return secrets.filter((secret) => entry.secrets?.(secret));
 }
 
 /** The kind of work that the rules have to allow before this script runs, if there is one. */
-export function workKindOf(operation: OperationName): WorkKind | undefined {
-  const { work } = operations[operation];
+export function workKindOf(name: ScriptName): WorkKind | undefined {
+  const { work } = scripts[name];
   return work === "harmless" || work === "rescue" ? undefined : work;
 }

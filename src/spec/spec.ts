@@ -33,7 +33,7 @@ export function getNodeSpec({ nodes }: ClusterSpec, nodeName: string): NodeSpec 
 
 /** A file without secrets that a boot script writes. */
 export interface FileSpec {
-  /** The step that writes it, as in `lib/steps/`; `upgrade` stands for operations that run `kubeadm upgrade`. */
+  /** The step that writes it, as in `lib/steps/`; `upgrade` stands for scripts that run `kubeadm upgrade`. */
   readonly step: string;
   /** Absolute, on the node. */
   readonly path: string;

@@ -9,7 +9,7 @@ import { sampleNames, sampleSpec } from "../../../tests/support/rendered_samples
 import { completeHost } from "../../definition/host_settings.ts";
 import { newWorker } from "../../spec/autoscaling.ts";
 import { clusterSpec } from "../../spec/cluster_spec.ts";
-import { operationNames } from "../../spec/scripts.ts";
+import { scriptNames } from "../../spec/scripts.ts";
 import type { ClusterSpec } from "../../spec/spec.ts";
 import { operationValuesFile, scriptRenderer } from "../render_script.ts";
 import { readTemplates } from "../templates.ts";
@@ -28,9 +28,9 @@ import { calledFunctions, onlyCode, type ShellPiece, shellPieces } from "./shell
 const templates = await readTemplates(new ProgramFiles());
 const { library } = templates;
 /** Between them, they have each load balancer and each package manager. */
-const withOperations = await Promise.all(["minimal", "rocky", "keepalived", "ha"].map(sampleSpec));
+const withScripts = await Promise.all(["minimal", "rocky", "keepalived", "ha"].map(sampleSpec));
 const specs = [
-  ...withOperations,
+  ...withScripts,
   ...await Promise.all((await sampleNames()).map(sampleSpec)),
   ...Object.values(otherDefinitions).map((keys) => clusterSpec(resolvedDefinition(keys))),
 ];
@@ -45,7 +45,7 @@ interface Run {
   readonly texts: readonly string[];
 }
 
-const workerOperations = [
+const workerScripts = [
   ...["fetch_old_versions", "roll_back_node"],
   ...["api_address", "apply_settings", "upgrade_node", "reboot_node", "ssh_key", "clean"],
   ...["restart_kubelet", "renew_kubelet", "load_balancer", "start_services", "pull_images"],
@@ -56,7 +56,7 @@ const addonValues = addonFiles(resolvedDefinition({ addons: [resolvedAddon()] })
   .get("cluster/addons/web/settings.sh") ?? "";
 
 function runsOf(spec: ClusterSpec): Run[] {
-  const hasOperations = withOperations.includes(spec);
+  const hasScripts = withScripts.includes(spec);
   const renderer = scriptRenderer(spec, templates);
   const values = renderer.sharedFiles.get(operationValuesFile) ?? "";
   const byRole = new Map(spec.nodes.map((one) => [one.node.role, one]));
@@ -64,7 +64,7 @@ function runsOf(spec: ClusterSpec): Run[] {
     const script = renderer.bootScript(nodeSpec, "key");
     const isMaster = role === "master";
     const phases = ["node", ...isMaster ? ["cluster"] : []];
-    if (hasOperations) phases.push(...isMaster ? operationNames : workerOperations);
+    if (hasScripts) phases.push(...isMaster ? scriptNames : workerScripts);
     return phases.map((phase) => {
       const isBoot = phase === "node" || phase === "cluster";
       const libraryFiles = new Set([
@@ -131,7 +131,7 @@ function reachedText({ texts, phase }: Run): string {
     .map((name) => functions.get(name)).join("");
 }
 
-Deno.test("each file of the library is used, and each operation has one", () => {
+Deno.test("each file of the library is used, and each script of the table has one", () => {
   const { definition } = specs[0] as ClusterSpec;
   const used = new Set([
     ...runs.flatMap(({ libraryFiles }) => libraryFiles),
@@ -217,7 +217,7 @@ const optional = new Set([
   ...["without_haproxy_service", "start_early_downloads", "download_network_early"],
 ]);
 
-Deno.test("boot scripts, and operations on masters, have all functions and values that they use", () => {
+Deno.test("boot scripts, and the other scripts on masters, have all functions and values that they use", () => {
   const loadable = runs.flatMap(({ texts }) => texts);
   const anywhere = functionsOf([...new Set(loadable)]);
   const missing = new Set<string>();

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { OperationName } from "../../spec/scripts.ts";
+import type { ScriptName } from "../../spec/scripts.ts";
 import { type ClusterSpec, getNodeSpec, sharedScriptPath } from "../../spec/spec.ts";
 import type { CheckedAssets } from "../check_assets.ts";
 import { sha256 } from "../digest.ts";
@@ -25,16 +25,16 @@ import { nodeValues, sharedValues } from "./script_values.ts";
 
 /** What a node gets for one run, apart from settings and secrets. */
 export interface RunCode {
-  /** The node's boot script. An operation gets its values from it too. */
+  /** The node's boot script. Another script gets its values from it too. */
   readonly script: string;
   /** The files that the script reads, by their path next to it. */
   readonly companions: ReadonlyMap<string, string>;
 }
 
-/** The companion that tells the runs of operations apart. One master may do the same one for several nodes. */
+/** The companion that tells the runs of other scripts apart. One master may do the same one for several nodes. */
 export const parametersFile = "parameters.json";
 
-/** Where operations and programs come from. Boot scripts always come from the assets. */
+/** Boot scripts always come from the assets. This is where other scripts and programs come from. */
 export type ScriptSource = "assets" | "binary";
 
 /** Whether the assets were rendered with this library. Only then do their programs understand this hakube. */
@@ -61,7 +61,7 @@ export class RunnableScripts {
     readonly source: ScriptSource,
   ) {}
 
-  /** Where the user can read the operations; undefined if they come from the binary. */
+  /** Where the user can read the other scripts; undefined if they come from the binary. */
   get operationsDirectory(): string | undefined {
     if (this.source === "binary") return undefined;
     return join(this.assets.directory, sharedScriptPath(this.spec.definition, "lib/operations"));
@@ -74,12 +74,12 @@ export class RunnableScripts {
   }
 
   /**
-   * An operation on a node.
+   * A script of `lib/operations/` on a node.
    * @param spec has the values and files for this run
    * @throws AssetsError if a file is missing or has changed
    */
-  async operation(
-    operation: OperationName,
+  async script(
+    name: ScriptName,
     nodeName: string,
     inputs: Readonly<Record<string, string>>,
     spec: ClusterSpec = this.spec,
@@ -90,12 +90,12 @@ export class RunnableScripts {
       ? await this.#scriptOf(nodeName)
       : scriptRenderer(spec, this.templates).bootScript(getNodeSpec(spec, nodeName), "");
     const replaced = isDefined ? replacements(this.spec, spec, nodeName) : [];
-    const data = [...replaced, ...await this.#filesOfUser(operation)];
-    const parameters = { operation, inputs, replaced: sha256(JSON.stringify(data)) };
+    const data = [...replaced, ...await this.#filesOfUser(name)];
+    const parameters = { operation: name, inputs, replaced: sha256(JSON.stringify(data)) };
     return {
       script,
       companions: new Map([
-        ...await this.#libraryOf(script, [`operations/${operation}.sh`], this.source),
+        ...await this.#libraryOf(script, [`operations/${name}.sh`], this.source),
         [operationValuesFile, await this.#read(operationValuesFile, this.source)],
         [parametersFile, `${JSON.stringify(parameters)}\n`],
         ...data,
@@ -108,11 +108,11 @@ export class RunnableScripts {
     return programText(name, await this.#readLibraryFiles(programLibraries[name], this.source));
   }
 
-  async #filesOfUser(operation: OperationName): Promise<[path: string, text: string][]> {
-    if (operation === "check_applications") {
+  async #filesOfUser(name: ScriptName): Promise<[path: string, text: string][]> {
+    if (name === "check_applications") {
       return [[applicationCheckFile, await this.#read(applicationCheckFile, this.source)]];
     }
-    if (operation !== "addons") return [];
+    if (name !== "addons") return [];
     const files: [string, string][] = [];
     for (const path of addonFiles(this.spec.definition).keys()) {
       files.push([path, await this.#read(path, this.source)]);
@@ -186,7 +186,7 @@ export function replacements(
   const [before, after] = [rendered, other].map((spec) => {
     const nodeSpec = getNodeSpec(spec, nodeName);
     const groups = [...nodeValues(spec, nodeSpec, ""), ...sharedValues(spec, nodeSpec.node)];
-    // No operation reads an associative array that can differ: they have checksums, or belong to a service.
+    // No other script reads an associative array that can differ: they have checksums, or belong to a service.
     const values = groups.filter(({ isReadonly }) => !isReadonly).flatMap((group) =>
       Object.entries(group.values)
     )

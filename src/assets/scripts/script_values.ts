@@ -105,7 +105,7 @@ export function removalValues(
   };
 }
 
-/** The values that only operations need. In a boot script, a new node would change the scripts of all others. */
+/** The values that only the scripts of operations need. In a boot script, a new node would change the scripts of all others. */
 export function operationValues({ definition }: ClusterSpec): ValueGroup[] {
   const { masters, kubeadm, dnsDomain } = definition;
   return [

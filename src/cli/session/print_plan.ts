@@ -3,7 +3,7 @@ import { PreconditionError } from "../../errors.ts";
 import type { JsonDocument } from "../../json_document.ts";
 import type { CheckedPlan } from "../../operations/check_work.ts";
 import { allScripts, type Plan, type Stage } from "../../operations/plan.ts";
-import { describeOperations } from "../../operations/planned_scripts.ts";
+import { listScripts, scriptFields } from "../../operations/planned_scripts.ts";
 import type { NodeGreeting } from "../../runs/launcher.ts";
 import { safe, safeLines, type SafeText } from "../../safe_text.ts";
 import { assetPaths, type ClusterSpec } from "../../spec/spec.ts";
@@ -49,7 +49,7 @@ export function printPlan(
   if (json) {
     const { lastChange } = shown;
     const added = {
-      ...(scripts.length > 0 && { scripts }),
+      ...(scripts.length > 0 && { scripts: scripts.map(scriptFields) }),
       ...(lastChange && { lastChange }),
       ...failedLogins.length > 0 && { failedLogins: failedLogins.map(loginFields) },
     };
@@ -122,7 +122,7 @@ function lastChangeLines({ plan, lastChange }: ShownPlan): string[] {
 }
 
 function scriptLines({ plan, scripts }: ShownPlan): string[] {
-  const lines = describeOperations(allScripts(plan.stages));
+  const lines = listScripts(allScripts(plan.stages));
   const place = scripts.operationsDirectory ?? "the binary of hakube";
   return lines.length === 0 ? [] : [`These scripts in ${place} can run as root:`, ...lines];
 }

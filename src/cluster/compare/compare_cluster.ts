@@ -58,7 +58,7 @@ export async function compareCluster(
         rule: "not-joined",
         node: name,
         message: `${nodePaths.kubeletKubeconfig} is missing, so it has to join again`,
-        repair: "install",
+        fixedBy: "install",
       })),
     ...compareFirewalls(spec.definition, observed.nodes, assets?.clusterRecord),
     ...onNodes,
@@ -77,6 +77,6 @@ function compareKnownMasters({ definition }: ClusterSpec, observed: ObservedStat
     rule: "old-masters",
     node: nodeName,
     message: "its load balancer has an old list of masters",
-    repair: "boot-script",
+    fixedBy: "boot-script",
   }));
 }

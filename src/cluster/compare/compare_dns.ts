@@ -19,7 +19,7 @@ export function compareDns(
     valueAt(dnsPod, ["topologySpreadConstraints"]) === undefined
   ) {
     const message = "CoreDNS lacks the rules that spread its pods over nodes";
-    return [{ rule: "dns-rules", message, repair: "dns", isNote: true }];
+    return [{ rule: "dns-rules", message, fixedBy: "dns", isNote: true }];
   }
   // A drain moves all pods to the nodes that remain, and Kubernetes never moves them back.
   const [host, ...others] = dnsHosts;
@@ -29,7 +29,7 @@ export function compareDns(
   return [{
     rule: "dns-spread",
     message: `all pods of CoreDNS are on ${host}, although other nodes could take one`,
-    repair: "dns",
+    fixedBy: "dns",
     isNote: true,
   }];
 }

@@ -11,7 +11,7 @@ export function compareEtcd({ etcd }: ClusterDefinition, found: NodeInEffect): D
     .map(({ name, from, to }) => ({
       rule: "etcd-setting",
       message: `its etcd has ${name} ${from} instead of ${to}`,
-      repair: "etcd",
+      fixedBy: "etcd",
     }));
 }
 

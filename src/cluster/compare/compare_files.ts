@@ -29,7 +29,7 @@ export function compareFiles(
         ...(step !== "etcd" && { mode }),
       })
         .map((one): Difference => ({ ...one, isEdit: found.files.has(path) }))
-        .map((one): Difference => step === "etcd" ? { ...one, repair: "etcd" } : one)
+        .map((one): Difference => step === "etcd" ? { ...one, fixedBy: "etcd" } : one)
     ),
     ...compareServiceScripts(definition, nodeSpec, found, script),
   ];
@@ -48,7 +48,7 @@ function compareFile(
     : differs("mode")
     ? `has the mode ${file.mode} instead of ${expected.mode}`
     : differs("owner") && `belongs to ${file.owner} instead of ${expected.owner}`;
-  return problem ? [{ rule: "file", message: `${path} ${problem}`, repair: "boot-script" }] : [];
+  return problem ? [{ rule: "file", message: `${path} ${problem}`, fixedBy: "boot-script" }] : [];
 }
 
 /** The boot script composes the scripts of hakube's services on the node. That of an earlier hakube contains them. */

@@ -21,10 +21,10 @@ export function compareFirewalls(
     const message = `its ${firewall} lacks ${formatCount(count, "rule")} for the cluster`;
     const found = { rule: "firewall", node: node.nodeName };
     return [
-      opensFirewall ? { ...found, message, repair: "firewall" } : {
+      opensFirewall ? { ...found, message, fixedBy: "firewall" } : {
         ...found,
         message: `${message}; to add what is missing: hakube apply --open-firewall DEFINITION`,
-        repair: "none",
+        fixedBy: "none",
         isNote: true,
       },
     ];

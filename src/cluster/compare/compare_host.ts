@@ -23,7 +23,7 @@ export function compareHost({ node, files }: NodeSpec, found: NodeInEffect): Dif
     return [{
       rule,
       message: "it lacks the latest changes of the key host",
-      repair: "changed-script",
+      fixedBy: "changed-script",
     }];
   }
   return hostEntries(node.host).flatMap((wanted): Difference[] => {
@@ -34,7 +34,7 @@ export function compareHost({ node, files }: NodeSpec, found: NodeInEffect): Dif
     return [{
       rule,
       message: `its ${kind} ${name} is ${state || "empty"}${expected}`,
-      repair: "boot-script",
+      fixedBy: "boot-script",
     }];
   });
 }
@@ -57,7 +57,7 @@ export function compareHostFiles(
   return differing.filter(({ content }) => script === "" || !script.includes(content))
     .map(({ path, reference = "the definition" }): Difference =>
       found.files.has(path)
-        ? { rule: "file", message: `${path} differs from ${reference}`, repair: "changed-script" }
-        : { rule: "file", message: `${path} is missing`, repair: "boot-script" }
+        ? { rule: "file", message: `${path} differs from ${reference}`, fixedBy: "changed-script" }
+        : { rule: "file", message: `${path} is missing`, fixedBy: "boot-script" }
     );
 }

@@ -38,8 +38,8 @@ export async function compareLiveCluster(cluster: LiveCluster): Promise<Compared
   // The damage may be in the files with which a master reads the cluster.
   const areAllDamaged = cluster.masters.every(({ node: { nodeName }, greeting }) =>
     greeting.unfinished ||
-    differences.some(({ node, repair }) =>
-      node === nodeName && ["start", "boot-script", "install"].includes(repair)
+    differences.some(({ node, fixedBy }) =>
+      node === nodeName && ["start", "boot-script", "install"].includes(fixedBy)
     )
   );
   const observed = areAllDamaged ? markedAsDown(seen) : seen;

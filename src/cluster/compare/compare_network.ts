@@ -22,7 +22,7 @@ export function compareNetwork(
       : []),
     ...missing.map((name) => `${name} of the pod network is missing`),
     ...edited.map((place) => `the pod network was changed by hand: ${shorten(place)}`),
-  ].map((message) => ({ rule: "pod-network", message, repair: "network" }));
+  ].map((message) => ({ rule: "pod-network", message, fixedBy: "network" }));
 }
 
 function changedSettings(

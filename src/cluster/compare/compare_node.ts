@@ -43,13 +43,13 @@ export async function compareNode(
       ...found.sysctls.map(([key, value]): Difference => ({
         rule: "kernel-setting",
         message: `its kernel setting ${key} was changed to ${value}`,
-        repair: "boot-script",
+        fixedBy: "boot-script",
         isEdit: true,
       })),
     );
   } else if (script !== undefined) {
     const message = "its boot script has changed since its last run";
-    differences.push({ rule: "boot-script", message, repair: "changed-script", isNote: true });
+    differences.push({ rule: "boot-script", message, fixedBy: "changed-script", isNote: true });
     if (wasSetBack(found)) differences.push(setBack);
   }
   return differences.map((difference) => ({ ...difference, node: nodeName }));
@@ -60,14 +60,14 @@ function damagedKey(path: string): Difference {
   const problem = path.endsWith(".pub")
     ? "is damaged"
     : "is missing, or does not belong to its certificate";
-  return { rule: "file", message: `${path} ${problem}`, repair: "boot-script" };
+  return { rule: "file", message: `${path} ${problem}`, fixedBy: "boot-script" };
 }
 
 const setBack: Difference = {
   rule: "older-hakube",
   message:
     "hakube 0.1.0 has run an old boot script after the update; replace that hakube and its assets",
-  repair: "changed-script",
+  fixedBy: "changed-script",
   isNote: true,
 };
 

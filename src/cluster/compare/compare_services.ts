@@ -31,7 +31,7 @@ export function compareServices(
 ): Difference[] {
   // A node that has joined has at least a kubelet, so this is a failed request.
   if (found.units.size === 0) {
-    return [{ rule: "service", message: "its services could not be read", repair: "boot-script" }];
+    return [{ rule: "service", message: "its services could not be read", fixedBy: "boot-script" }];
   }
   return [...wantedUnits(definition, nodeSpec, script)].flatMap(([unit, paths]): Difference[] => {
     const name = unit.endsWith(".timer") ? `its timer ${unit}` : `its service ${unit}`;
@@ -41,7 +41,7 @@ export function compareServices(
       return [{
         rule: "service",
         message: `${name} is missing`,
-        repair: "boot-script",
+        fixedBy: "boot-script",
         isNote: !script,
       }];
     }
@@ -49,12 +49,12 @@ export function compareServices(
       const message = state === "active" ? "will not start after a boot" : `is ${state}`;
       const difference = { rule: "service", message: `${name} ${message}` };
       // Only the boot script checks whether the data of a member still belongs to the cluster.
-      if (unit === "etcd" && state !== "active") return [{ ...difference, repair: "boot-script" }];
-      return [{ ...difference, repair: "start", unit }];
+      if (unit === "etcd" && state !== "active") return [{ ...difference, fixedBy: "boot-script" }];
+      return [{ ...difference, fixedBy: "start", unit }];
     }
     const missed = paths.filter((path) => script !== "" && hasMissed(found, unit, path));
     if (missed.length === 0) return [];
     const message = `${name} has not loaded ${missed.join(", ")} since it changed`;
-    return [{ rule: "service", message, repair: "boot-script", isEdit: true }];
+    return [{ rule: "service", message, fixedBy: "boot-script", isEdit: true }];
   });
 }

@@ -31,7 +31,7 @@ export function compareTaints(
       lasting.includes(removalOf(taint)) ||
       (earlier.get(node.nodeName) ?? []).includes(taint) && !defined.includes(taintIdentity(taint));
     const differs = (message: string, taint: string): Difference => (
-      { rule: "taints", node: node.nodeName, message, repair: "taints", taint }
+      { rule: "taints", node: node.nodeName, message, fixedBy: "taints", taint }
     );
     return [
       ...lasting.filter((taint) => !isRemoval(taint) && !present.includes(taint))

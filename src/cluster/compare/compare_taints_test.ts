@@ -17,7 +17,7 @@ function changes(
     masters: [resolvedNode("master", "m0", "10.88.0.10", keys)],
   });
   return compareTaints(definition, [{ name: "m0", taints }], { m0: recorded })
-    .flatMap((one) => one.repair === "taints" ? one.taint : []);
+    .flatMap((one) => one.fixedBy === "taints" ? one.taint : []);
 }
 
 Deno.test("compareTaints() follows schedulable", () => {

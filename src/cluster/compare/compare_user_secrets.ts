@@ -38,7 +38,7 @@ export async function compareUserSecrets(
   return [...outdated].map((origin) => ({
     rule: "secret",
     message: `it does not have the current content of ${origin}`,
-    repair: "boot-script",
+    fixedBy: "boot-script",
   }));
 }
 
@@ -47,7 +47,7 @@ export function uncomparedSecrets({ unusable = [] }: UserSecrets): Difference[] 
   return [...new Set(unusable.map(({ reference }) => reference))].map((reference) => ({
     rule: "secret-unchecked",
     message: `${reference} cannot be used on this computer, so its content is not compared`,
-    repair: "none",
+    fixedBy: "none",
     isNote: true,
   }));
 }

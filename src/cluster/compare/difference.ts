@@ -7,7 +7,7 @@ export const differenceSchema = z.object({
   message: z.string().describe("What differs, without the node's name."),
 });
 
-/** Something that is not as the definition says, and how `hakube apply` repairs it. */
+/** Something that is not as the definition says, and how `hakube apply` fixes it. */
 export type Difference =
   & {
     readonly rule: string;
@@ -20,18 +20,18 @@ export type Difference =
     readonly isEdit?: boolean;
   }
   & (
-    | { readonly repair: "start"; readonly unit: string }
-    | { readonly repair: "boot-script" | "changed-script" | "install" | "etcd" | "dns" }
-    | { readonly repair: "network" | "firewall" | "none" }
+    | { readonly fixedBy: "start"; readonly unit: string }
+    | { readonly fixedBy: "boot-script" | "changed-script" | "install" | "etcd" | "dns" }
+    | { readonly fixedBy: "network" | "firewall" | "none" }
     | {
-      readonly repair: "taints"; /** As an argument of `kubectl taint`. */
+      readonly fixedBy: "taints"; /** As an argument of `kubectl taint`. */
       readonly taint: string;
     }
-    | SettingRepair
+    | SettingFix
   );
 
-export interface SettingRepair {
-  readonly repair: "settings";
+export interface SettingFix {
+  readonly fixedBy: "settings";
   readonly program: "controlPlane" | "kubelet" | "kubeProxy";
   /** For example `apiServer.extraArgs.event-ttl`. */
   readonly setting?: string;
@@ -47,7 +47,7 @@ export interface SettingRepair {
   readonly isOwn?: boolean;
 }
 
-export type SettingDifference = Difference & SettingRepair;
+export type SettingDifference = Difference & SettingFix;
 
 /** One line for people. */
 export function describeDifference({ node, message }: Difference): string {
@@ -63,7 +63,7 @@ export function differenceFields(
 
 /** Selects the differences in the settings of Kubernetes. */
 export function inSettings(differences: readonly Difference[]): SettingDifference[] {
-  return differences.filter((one) => one.repair === "settings");
+  return differences.filter((one) => one.fixedBy === "settings");
 }
 
 /** The names of the affected nodes, each once. */

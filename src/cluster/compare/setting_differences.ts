@@ -25,7 +25,7 @@ const programs = {
 
 /** Something in the settings of a program differs. */
 export function settingDifference(program: Program, message: string): SettingDifference {
-  return { rule: programs[program].rule, message, repair: "settings", program };
+  return { rule: programs[program].rule, message, fixedBy: "settings", program };
 }
 
 /** The rule of a setting that differs only because hakube has a new default. */
@@ -53,7 +53,7 @@ export function wrongValue(
   return {
     rule: isNote ? newDefaultRule : programs[program].rule,
     message: `${name}${place} has ${shorten(formatSetting(from))} instead of ${formatSetting(to)}`,
-    repair: "settings",
+    fixedBy: "settings",
     program,
     setting: name,
     isNote,
@@ -70,7 +70,7 @@ export function unwanted(
   return {
     rule: isManual ? "manual-setting" : programs[program].rule,
     message: `${shorten(setting)}${place} is not in the definition`,
-    repair: "settings",
+    fixedBy: "settings",
     program,
     isManual,
   };
@@ -81,7 +81,7 @@ export const uncheckedRule = "settings-unchecked";
 
 /** A request has failed, so hakube knows nothing about these settings. */
 export function unchecked(message: string, node?: string): Difference {
-  return { rule: uncheckedRule, node, message, repair: "none" };
+  return { rule: uncheckedRule, node, message, fixedBy: "none" };
 }
 
 /** Limits a text from a node. */

@@ -27,7 +27,7 @@ export function keepInherited(differences: readonly Difference[], origin: Origin
   const isEdit = inherited?.settings ? editedSettings(origin) : () => false;
   return differences.map((one): Difference => {
     if (one.isNote) return one;
-    if (one.repair === "taints") {
+    if (one.fixedBy === "taints") {
       if (assets?.clusterRecord === undefined) {
         return leftAlone(one, "without the assets, hakube cannot tell whether that is intended");
       }
@@ -35,7 +35,7 @@ export function keepInherited(differences: readonly Difference[], origin: Origin
       return isKept ? leftAlone(one, taintAdvice(one.taint, one.node ?? "")) : one;
     }
     // kubeadm writes settings as whole documents, so `apply` can only keep one by refusing to start.
-    if (one.repair === "settings") {
+    if (one.fixedBy === "settings") {
       return isEdit(one) ? { ...one, isNote: true, isManual: true } : one;
     }
     // Files are only compared on nodes that have run the boot script in the assets.
@@ -47,7 +47,7 @@ export function keepInherited(differences: readonly Difference[], origin: Origin
 }
 
 function leftAlone({ rule, node, message }: Difference, advice: string): Difference {
-  return { rule, node, message: `${message}; ${advice}`, repair: "none", isNote: true };
+  return { rule, node, message: `${message}; ${advice}`, fixedBy: "none", isNote: true };
 }
 
 function taintAdvice(taint: string, node: string): string {

@@ -131,9 +131,9 @@ async function planAdoption(cluster: LiveCluster, request: AdoptRequest): Promis
 function etcdStage(masters: readonly string[]): Stage {
   return {
     title: "etcd becomes a service of the machine, with its data, one after another",
-    repairs: masters,
+    changes: masters,
     details: masters,
-    runs: oneByOne({ operation: "adopt", nodes: masters, isLast: true }),
+    runs: oneByOne({ script: "adopt", nodes: masters, isLast: true }),
   };
 }
 

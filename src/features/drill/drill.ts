@@ -5,7 +5,7 @@ import type { Clock } from "../../ports.ts";
 import type { ConnectedNode } from "../../runs/connect_nodes.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
 import type { ScriptRuns } from "../../runs/script_runs.ts";
-import type { OperationSequence } from "../../operations/sequence.ts";
+import type { RunSequence } from "../../operations/sequence.ts";
 import { AvailabilityProbe } from "./availability_probe.ts";
 import { createMasterReport, type MasterDrillReport } from "./drill_report.ts";
 
@@ -46,7 +46,7 @@ export class Drill {
    * Stops all masters, one after another, until one does not come back. {@link reports} is valid even if this throws.
    * @throws PreconditionError when a master may not be stopped; ConnectionError
    */
-  async run(sequence: OperationSequence): Promise<void> {
+  async run(sequence: RunSequence): Promise<void> {
     for (const node of this.#options.definition.masters) {
       if (sequence.failed !== undefined) return;
       await this.#options.waitUntilMayStop();

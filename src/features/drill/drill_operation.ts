@@ -9,7 +9,7 @@ import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { waitUntilAllowed } from "../../operations/check_work.ts";
 import { ask, type Operation } from "../../operations/plan.ts";
 import { scriptsField, scriptsOf } from "../../operations/planned_scripts.ts";
-import type { OperationSequence } from "../../operations/sequence.ts";
+import type { RunSequence } from "../../operations/sequence.ts";
 import { downSeconds, Drill } from "./drill.ts";
 import { createDrillReport, type DrillReport, drillReportSchema } from "./drill_report.ts";
 
@@ -59,7 +59,7 @@ export function drillMasters(request: DrillRequest): Operation {
       const observed = await waitUntilAllowed([work], cluster, { seconds: 20 });
       const document = drillPlan(definition, maxSeconds);
       const { masters, downSeconds } = document;
-      const run = (sequence: OperationSequence) => runDrill(drill, sequence, cluster, request);
+      const run = (sequence: RunSequence) => runDrill(drill, sequence, cluster, request);
       const scripts = scriptsOf(["drill"], { holdSeconds: downSeconds });
       return {
         document,
@@ -81,7 +81,7 @@ export function drillMasters(request: DrillRequest): Operation {
 
 async function runDrill(
   drill: Drill,
-  sequence: OperationSequence,
+  sequence: RunSequence,
   { spec: { definition: { clusterName, masters } }, ports }: LiveCluster,
   { maxSeconds, onReport }: DrillRequest,
 ): Promise<void> {

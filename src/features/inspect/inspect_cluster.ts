@@ -40,7 +40,7 @@ export interface Inspection {
   /** Paths of the scripts that someone has changed since their render. */
   readonly editedFiles: readonly string[];
   readonly directory: string;
-  /** The library and the values for operations, by their path next to the boot scripts. */
+  /** The library and the values for the scripts of operations, by their path next to the boot scripts. */
   readonly sharedFiles: ReadonlyMap<string, string>;
   /** The boot script of any node, as the next render writes it. */
   script(nodeName: string): Promise<string>;

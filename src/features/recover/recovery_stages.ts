@@ -11,7 +11,7 @@ import type { Work } from "../../cluster/rules/rule.ts";
 import type { Stage } from "../../operations/plan.ts";
 import { newSnapshotPath, saveSnapshot } from "../../snapshots/take_snapshot.ts";
 import { scriptsOf } from "../../operations/planned_scripts.ts";
-import type { OperationSequence } from "../../operations/sequence.ts";
+import type { RunSequence } from "../../operations/sequence.ts";
 import { oneByOne } from "../../operations/stage_runs.ts";
 import { assetPaths, sshKeyPath } from "../../spec/spec.ts";
 
@@ -43,14 +43,14 @@ export async function recoveryStages(
       title: "make all masters trust new CAs for etcd and the front proxy",
       alsoNeeds: [work],
       details: [],
-      runs: oneByOne({ operation: "trust_cas", nodes: masters, isLast: true }),
+      runs: oneByOne({ script: "trust_cas", nodes: masters, isLast: true }),
       after: () => recordNextStage(cluster, "certificates"),
     }),
     ...ifLeft("certificates", {
       title: "install certificates from the new CAs",
       alsoNeeds: [work],
       details: [],
-      runs: oneByOne({ operation: "use_cas", nodes: masters, isLast: true }),
+      runs: oneByOne({ script: "use_cas", nodes: masters, isLast: true }),
       after: () => recordNextStage(cluster, "old-cas"),
     }),
     ...ifLeft("old-cas", removalStage(cluster, work)),
@@ -77,8 +77,8 @@ function removalStage(cluster: LiveCluster, work: Work): Stage {
       if (await replaced.state() === "used") await assets.change(() => replaced.advance());
     },
     runs: [
-      ...oneByOne({ operation: "use_cas", nodes: masters }),
-      { operation: "publish_cas", nodes: masters.slice(0, 1) },
+      ...oneByOne({ script: "use_cas", nodes: masters }),
+      { script: "publish_cas", nodes: masters.slice(0, 1) },
     ],
     async after() {
       // An unfinished `hakube rotate ca` needs the new keys of all three CAs.
@@ -101,7 +101,7 @@ async function sshKeyStages({ spec, assets, ports }: LiveCluster): Promise<Stage
     const current = await assets.readLine(sshKeyPath(spec.definition, nodeName));
     if (current === privateKey.trimEnd()) nodes.push(nodeName);
   }
-  const run = async (sequence: OperationSequence): Promise<void> => {
+  const run = async (sequence: RunSequence): Promise<void> => {
     const planned = (await keys.started()).filter(({ nodeName }) => nodes.includes(nodeName));
     await Promise.all(planned.map(async (key) => {
       const inputs = { publicKey: key.publicLine, removeOld: "yes" };

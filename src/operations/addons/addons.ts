@@ -18,7 +18,7 @@ import type { UserSecrets } from "../../runs/bundle.ts";
 import { createSecretMask } from "../../runs/secret_mask.ts";
 import { addonHelm } from "../../spec/addons/addon_downloads.ts";
 import type { Stage } from "../plan.ts";
-import { anyMaster } from "../sequence.ts";
+import { anyCoordinator } from "../sequence.ts";
 import {
   describePlan,
   describePostponed,
@@ -266,6 +266,6 @@ function addonsStage(
   return {
     title: "apply the add-ons",
     listsAll: true,
-    runs: [{ operation: "addons", nodes: [anyMaster], parameters, inputs: () => inputs }],
+    runs: [{ script: "addons", nodes: [anyCoordinator], parameters, inputs: () => inputs }],
   };
 }

@@ -79,8 +79,8 @@ async function planApply(cluster: LiveCluster, request: ChangeRequest): Promise<
  * A cluster with settings that a person has added cannot match its definition. But they must not keep it from getting its
  * nodes or its data back.
  */
-function isRebuilding({ tasks, differences: { needsRepairs, missing } }: Situation): boolean {
-  return needsRepairs || missing.length > 0 && !tasks.some(changesCluster);
+function isRebuilding({ tasks, differences: { afterRestore, missing } }: Situation): boolean {
+  return afterRestore || missing.length > 0 && !tasks.some(changesCluster);
 }
 
 async function correctRecord(

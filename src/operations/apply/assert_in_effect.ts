@@ -22,8 +22,8 @@ export async function assertAllInEffect(
   const differences = await readDifferences(cluster);
   const left = differences.filter((one) =>
     !one.isNote && !cluster.runs.failures.has(one.node ?? "") &&
-    !(one.repair === "etcd" && postponed.includes(one.node ?? "")) &&
-    (removesSettings || !(one.repair === "settings" && one.isManual))
+    !(one.fixedBy === "etcd" && postponed.includes(one.node ?? "")) &&
+    (removesSettings || !(one.fixedBy === "settings" && one.isManual))
   );
   if (left.length === 0) return;
   const { clusterName } = cluster.spec.definition;

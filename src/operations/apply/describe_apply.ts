@@ -9,7 +9,7 @@ import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { linesIf } from "../../text.ts";
 import { addonsField } from "../addons/addons.ts";
 import { drainForecastFields } from "../drain_forecast.ts";
-import { repairsMeaning } from "../etcd/repair_restored.ts";
+import { repairsMeaning } from "../etcd/after_restore.ts";
 import { comparisonHint } from "../install/install_plan.ts";
 import type { Plan } from "../plan.ts";
 import { scriptsField } from "../planned_scripts.ts";

@@ -107,7 +107,7 @@ function stage(
   nodes: readonly string[],
   details: readonly string[] = [],
 ): Stage {
-  const runs = oneByOne({ operation: "defrag_etcd", nodes, parameters: { task } });
+  const runs = oneByOne({ script: "defrag_etcd", nodes, parameters: { task } });
   return { title, details, runs };
 }
 

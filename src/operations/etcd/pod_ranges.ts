@@ -1,7 +1,7 @@
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { allNodes, type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
 import { findNetworkProvider } from "../../spec/network/network_providers.ts";
-import type { OperationSequence } from "../sequence.ts";
+import type { RunSequence } from "../sequence.ts";
 
 /** Kubernetes gives a node its range of pod addresses when the node joins, so a snapshot can have other ranges. */
 
@@ -28,7 +28,7 @@ export function nodesWithUncheckedRange(cluster: LiveCluster): string[] {
 
 /** Moves the pods of each node into its restored range. The API and kube-proxy must work. */
 export async function restorePodRanges(
-  sequence: OperationSequence,
+  sequence: RunSequence,
   nodes: readonly string[],
   say: (message: string) => void,
 ): Promise<void> {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { skippedOutcome } from "../../runs/node_outcome.ts";
-import { OperationSequence } from "../sequence.ts";
+import { RunSequence } from "../sequence.ts";
 import { restorePodRanges } from "./pod_ranges.ts";
 
 Deno.test("restorePodRanges() names a node whose range is unknown, and lets the restore finish", async () => {
-  const sequence = new OperationSequence({
+  const sequence = new RunSequence({
     run: (node, _operation, _inputs, onMessage) => {
       if (node === "w0") onMessage?.("podRange", "unknown");
       return Promise.resolve({ ...skippedOutcome(node, ""), state: "ok" });

@@ -19,7 +19,7 @@ import { assertCertificatesValid, type ConnectedNode } from "../../runs/connect_
 import { makeIgnoredDirectory } from "../../runs/follow_run.ts";
 import type { Operation, Plan } from "../plan.ts";
 import { scriptsField } from "../planned_scripts.ts";
-import type { OperationSequence } from "../sequence.ts";
+import type { RunSequence } from "../sequence.ts";
 import type { MasterClaims } from "./master_claims.ts";
 import {
   backupDirectory,
@@ -148,7 +148,7 @@ function recoveryPlan(cluster: LiveCluster, recovery: Recovery): Plan {
   const save = snapshot === undefined ? undefined : () => saveData(cluster, recovery, snapshot);
   const [heading, ...notes] = describeRecovery(document);
   let isComplete = false;
-  const run = async (sequence: OperationSequence): Promise<void> => {
+  const run = async (sequence: RunSequence): Promise<void> => {
     const restore = () => recoverEtcd(sequence, nodes, inputs, save);
     isComplete = await runClaimed(sequence, cluster, claims, restore);
   };

@@ -31,12 +31,17 @@ import {
   unreachableMastersError,
 } from "../../errors.ts";
 import type { Operation, Plan, Stage } from "../plan.ts";
-import type { OperationSequence } from "../sequence.ts";
+import type { RunSequence } from "../sequence.ts";
 import { planPackService } from "../serve_pack.ts";
 import { type Run, scriptsIn } from "../stage_runs.ts";
+import { afterRestoreScripts, finishRestore, finishRestoreLater } from "./after_restore.ts";
 import { type MasterClaims, rollbackSource } from "./master_claims.ts";
-import { keepsOldAddress, planRepairs, prepareRepairs, type RepairPlan } from "./plan_repairs.ts";
-import { finishRestore, finishRestoreLater, repairScripts } from "./repair_restored.ts";
+import {
+  type AfterRestore,
+  keepsOldAddress,
+  planAfterRestore,
+  prepareAfterRestore,
+} from "./plan_after_restore.ts";
 import {
   backupDirectory,
   planRestore,
@@ -68,7 +73,7 @@ export interface FittedSnapshot extends CheckedSnapshot {
   /** Of the file that the user has, which may be encrypted. */
   readonly path: string;
   /** undefined if hakube cannot read the snapshot. */
-  readonly fit: RepairPlan | undefined;
+  readonly fit: AfterRestore | undefined;
 }
 
 /** Replaces the etcd data on all masters with a snapshot. */
@@ -153,12 +158,12 @@ export function restorePlan(
   const summary = { definition, snapshot, resumed, backupDirectory: backupDirectory(inputs) };
   const [heading, ...notes] = describeRestore(summary);
   let isComplete = false;
-  const run = async (sequence: OperationSequence): Promise<void> => {
+  const run = async (sequence: RunSequence): Promise<void> => {
     const replace = () => replaceData(sequence, cluster, planned);
     // Without any control plane, `hakube install` does it.
-    const repair = () =>
+    const afterRestore = () =>
       inputs.bare === "yes" ? finishRestoreLater(cluster) : finishRestore(sequence, cluster, bare);
-    isComplete = await runClaimed(sequence, cluster, claims, replace, repair);
+    isComplete = await runClaimed(sequence, cluster, claims, replace, afterRestore);
     if (isComplete) await recordTrustedCAs(cluster.ports, cluster.assets.directory);
     if (isComplete && inputs.bare === "no") {
       await waitForRestored(cluster, !keepsOldAddress(snapshot.fit));
@@ -167,7 +172,7 @@ export function restorePlan(
   const scripts = [
     ...restoreScripts(inputs),
     ...scriptsIn(planned.rollback ? [planned.rollback] : []),
-    ...inputs.bare === "yes" ? [] : repairScripts(definition),
+    ...inputs.bare === "yes" ? [] : afterRestoreScripts(definition),
   ];
   return {
     document: restoreFields(summary),
@@ -175,7 +180,7 @@ export function restorePlan(
     stages: [{
       ...purpose,
       rescue: "a restore has to work while neither etcd nor the API answers",
-      repairs: namesOf(definition.masters),
+      changes: namesOf(definition.masters),
       runs: { nodes: namesOf(allNodes(definition)), scripts, run },
     }],
     notes,
@@ -188,13 +193,13 @@ export function restorePlan(
 }
 
 async function replaceData(
-  sequence: OperationSequence,
+  sequence: RunSequence,
   cluster: LiveCluster,
   { snapshot, claims, inputs, rollback }: PlannedRestore,
 ): Promise<RestoreResult> {
   const { masters, workers } = cluster.spec.definition;
   await uploadSnapshot(cluster, snapshot, inputs);
-  if (snapshot.fit !== undefined) await prepareRepairs(snapshot.fit, cluster);
+  if (snapshot.fit !== undefined) await prepareAfterRestore(snapshot.fit, cluster);
   const nodes = { masters: namesOf(masters), workers: namesOf(workers) };
   return await restoreEtcd(sequence, nodes, inputs, claims.resumed !== undefined, rollback);
 }
@@ -225,7 +230,7 @@ export async function checkSnapshot(
   const { ports } = cluster;
   const check = async (directory: string): Promise<FittedSnapshot> => {
     const snapshot = await openSnapshot(path, cluster, { ...request, directory }, ports.files);
-    return { ...snapshot, path, fit: await planRepairs(snapshot.path, cluster, ports) };
+    return { ...snapshot, path, fit: await planAfterRestore(snapshot.path, cluster, ports) };
   };
   if (!path.endsWith(".age")) return await check(request.directory);
   const interrupted = new AbortController();

@@ -2,7 +2,7 @@ import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import type { Claim } from "../../runs/launcher.ts";
 import { peerUrl } from "../../spec/etcd_environment.ts";
 import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
-import { OperationSequence } from "../sequence.ts";
+import { RunSequence } from "../sequence.ts";
 import { type Run, runInOrder } from "../stage_runs.ts";
 
 /** Inputs for the scripts on the masters. */
@@ -62,8 +62,8 @@ export interface RestoreNodes {
 
 /** What {@link restoreEtcd} can run. */
 export function restoreScripts({ sha256, bare }: RestoreInputs): PlannedScript[] {
-  const operations = ["restore_prepare", "restore_data", "restore_undo", "restore_start"] as const;
-  return [...scriptsOf(operations, { sha256, bare }), ...scriptsOf(["restart_kubelet"])];
+  const scripts = ["restore_prepare", "restore_data", "restore_undo", "restore_start"] as const;
+  return [...scriptsOf(scripts, { sha256, bare }), ...scriptsOf(["restart_kubelet"])];
 }
 
 /** What {@link recoverEtcd} can run. */
@@ -81,13 +81,13 @@ export function recoveryScripts({ members }: RestoreInputs): PlannedScript[] {
 }
 
 /**
- * Replaces etcd's data with a snapshot. The masters must have received the snapshot before. Each operation runs on all
+ * Replaces etcd's data with a snapshot. The masters must have received the snapshot before. Each script runs on all
  * masters before the next one starts.
  * @param resumes whether an interrupted run may have started the restored etcd already
  * @param whileStopped runs on masters that have the new data, before etcd starts
  */
 export async function restoreEtcd(
-  sequence: OperationSequence,
+  sequence: RunSequence,
   nodes: RestoreNodes,
   inputs: RestoreInputs,
   resumes: boolean,
@@ -103,7 +103,7 @@ export async function restoreEtcd(
     return await startRestored(sequence, nodes, inputs);
   }
   // Only before the first restored etcd starts: later there could be two clusters.
-  const undo = new OperationSequence(sequence.runs);
+  const undo = new RunSequence(sequence.runs);
   return { isUnchanged: !resumes && await undo.runAll(masters, "restore_undo", inputs) };
 }
 
@@ -122,7 +122,7 @@ export interface RecoveryNodes {
  * @param save saves the survivor's data as a snapshot; undefined: an interrupted run has already replaced it
  */
 export async function recoverEtcd(
-  sequence: OperationSequence,
+  sequence: RunSequence,
   { survivor, others, workers }: RecoveryNodes,
   inputs: RestoreInputs,
   save: (() => Promise<void>) | undefined,
@@ -143,7 +143,7 @@ export async function recoverEtcd(
 
 /** Starts etcd with its new data, and then everything that has to forget the old data. */
 async function startRestored(
-  sequence: OperationSequence,
+  sequence: RunSequence,
   { masters, workers }: RestoreNodes,
   inputs: RestoreInputs,
 ): Promise<RestoreResult> {

@@ -4,7 +4,7 @@ import { snapshotViolation } from "../../snapshots/open_snapshot.ts";
 import type { SnapshotRecord } from "../../snapshots/snapshot_record.ts";
 import { skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
-import { OperationSequence } from "../sequence.ts";
+import { RunSequence } from "../sequence.ts";
 import { backupDirectory, planRestore, recoverEtcd, restoreEtcd } from "./restore_etcd.ts";
 
 const { masters } = resolvedDefinition();
@@ -63,21 +63,21 @@ const nodes = { masters: ["m0", "m1"], workers: ["w0"] };
 /** Records all runs. The run `NODE OPERATION` in `failing` does not succeed. */
 function recordRuns(failing: string, state: NodeOutcome["state"] = "failed") {
   const started: string[] = [];
-  const sequence = new OperationSequence({
+  const sequence = new RunSequence({
     run: async (
       node: string,
-      operation: string,
+      script: string,
       _inputs?: object,
       onMessage?: (name: string, value: string) => void,
     ): Promise<NodeOutcome> => {
-      started.push(`${node} ${operation}`);
+      started.push(`${node} ${script}`);
       await Promise.resolve();
-      if (operation === "restore_start") {
+      if (script === "restore_start") {
         onMessage?.("etcdClusterId", "77");
         onMessage?.("etcdRevision", "1000000100");
       }
-      const isOk = `${node} ${operation}` !== failing;
-      return { ...skippedOutcome(node, ""), changed: [operation], state: isOk ? "ok" : state };
+      const isOk = `${node} ${script}` !== failing;
+      return { ...skippedOutcome(node, ""), changed: [script], state: isOk ? "ok" : state };
     },
   });
   return Object.assign(sequence, { started });
@@ -88,7 +88,7 @@ const replaced = [...prepared, "m0 restore_data", "m1 restore_data"];
 const undone = [...replaced, "m0 restore_undo", "m1 restore_undo"];
 const restarted = [...replaced, "m0 restore_start", "m1 restore_start"];
 
-Deno.test("restoreEtcd() finishes each operation on all masters before the next one", async () => {
+Deno.test("restoreEtcd() finishes each script on all masters before the next one", async () => {
   const table: [string, string[], boolean][] = [
     ["", [...restarted, "w0 restart_kubelet"], false],
     ["m1 restore_prepare", prepared, true],

@@ -8,9 +8,9 @@ import { formatCount, linesIf } from "../../text.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import type { Claim } from "../../runs/launcher.ts";
 import { scriptsField } from "../planned_scripts.ts";
-import { keepsOldAddress, type RepairPlan } from "./plan_repairs.ts";
+import { repairsMeaning } from "./after_restore.ts";
+import { type AfterRestore, keepsOldAddress } from "./plan_after_restore.ts";
 import { movesPodRanges } from "./pod_ranges.ts";
-import { repairsMeaning } from "./repair_restored.ts";
 import { backupDirectoryField } from "./run_claimed.ts";
 
 export const restorePlanDocument = jsonDocument("RestorePlan", {
@@ -44,7 +44,7 @@ export interface RestoreSummary {
     /** undefined when there is none next to the file. */
     readonly record: SnapshotRecord | undefined;
     /** undefined if hakube cannot read the snapshot. */
-    readonly fit: Pick<RepairPlan, "differences" | "repairs" | "leftToApply"> | undefined;
+    readonly fit: Pick<AfterRestore, "differences" | "repairs" | "leftToApply"> | undefined;
   };
   /** The claim of an interrupted restore of this snapshot, which is completed now. */
   readonly resumed: Claim | undefined;
@@ -94,7 +94,7 @@ export function describeRestore(
       findNetworkProvider(definition)?.restartInterrupts ?? false,
       "flannel restarts on each node. With WireGuard, this interrupts the traffic between nodes for a moment.",
     ]),
-    ...describeRepairs(fit),
+    ...describeAfterRestore(fit),
   ];
 }
 
@@ -102,7 +102,7 @@ export const oldAddressWarning =
   "Until then, kube-proxy has the old address of the API, so Services and new pods may not work.";
 
 /** Says what hakube updates in the restored data. */
-export function describeRepairs(fit: RestoreSummary["snapshot"]["fit"]): string[] {
+export function describeAfterRestore(fit: RestoreSummary["snapshot"]["fit"]): string[] {
   if (fit === undefined) {
     return ["hakube cannot read this snapshot, so it does not compare its keys and settings."];
   }

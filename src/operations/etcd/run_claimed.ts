@@ -2,7 +2,7 @@ import { z } from "zod";
 import { recordEtcdRevision, replaceEtcdCluster } from "../../assets/cluster_record.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";
-import type { OperationSequence } from "../sequence.ts";
+import type { RunSequence } from "../sequence.ts";
 import { type ClaimOptions, MasterClaims } from "./master_claims.ts";
 import type { RestoreResult } from "./restore_etcd.ts";
 
@@ -31,15 +31,15 @@ export async function planClaims(
 /**
  * Claims the masters, restores or recovers etcd, and records the result in the assets. If the masters are left in between,
  * they keep their claims, so that only the same command can continue.
- * @param repair runs once the cluster is back
+ * @param afterRestore runs once the cluster is back
  * @returns whether it is complete
  */
 export async function runClaimed(
-  sequence: OperationSequence,
+  sequence: RunSequence,
   cluster: LiveCluster,
   claims: MasterClaims,
   restore: () => Promise<RestoreResult>,
-  repair?: () => Promise<void>,
+  afterRestore?: () => Promise<void>,
 ): Promise<boolean> {
   const { ports, assets: { directory } } = cluster;
   const before = assertClusterInstalled(cluster);
@@ -47,7 +47,7 @@ export async function runClaimed(
   const { restored, revision, isUnchanged } = await restore();
   if (restored !== undefined) {
     await replaceEtcdCluster(ports, directory, before, restored);
-    await repair?.();
+    await afterRestore?.();
   } else if (revision !== undefined) await recordEtcdRevision(ports, directory, before, revision);
   const isComplete = restored !== undefined && sequence.failed === undefined;
   if (isComplete || isUnchanged) await claims.release();

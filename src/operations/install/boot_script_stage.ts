@@ -8,7 +8,7 @@ import { InterruptedError } from "../../errors.ts";
 import { nodesWithUncheckedRange, restorePodRanges } from "../etcd/pod_ranges.ts";
 import type { Stage } from "../plan.ts";
 import { scriptsOf } from "../planned_scripts.ts";
-import { anyMaster, OperationSequence } from "../sequence.ts";
+import { anyCoordinator, RunSequence } from "../sequence.ts";
 import { hasEtcdSettings } from "../upgrade/installed_versions.ts";
 import { assertNoUpdate, mayHaveOldEtcd } from "../../earlier/clusters.ts";
 import { bootScriptWork } from "./boot_script_work.ts";
@@ -42,10 +42,10 @@ export async function bootScriptStage(
   const mayReturn = planned === undefined || planned.bootstrap.returning !== undefined;
   const restored = nodesWithUncheckedRange(cluster);
   const current = async () => planned ??= await planInstallation(cluster, nodes, false, postponed);
-  const run = async (sequence: OperationSequence): Promise<void> => {
+  const run = async (sequence: RunSequence): Promise<void> => {
     const installation = await current();
     const turns = await orderRiskyRuns(cluster, nodes);
-    const ranges = new OperationSequence(sequence.runs);
+    const ranges = new RunSequence(sequence.runs);
     const beforeFinalSteps = (): Promise<void> => restorePodRanges(ranges, restored, cluster.say);
     const outcomes = await installation.run({ turns, isLastForWorkers, beforeFinalSteps });
     sequence.add(...outcomes, ...ranges.outcomes);
@@ -63,7 +63,7 @@ export async function bootScriptStage(
   return {
     title,
     alsoNeeds: await bootScriptWork(cluster, nodes),
-    repairs: namesOf(nodes),
+    changes: namesOf(nodes),
     details: [
       ...reasons,
       ...await describeRestarts(cluster, described),
@@ -76,7 +76,7 @@ export async function bootScriptStage(
       { document: async () => installPlanFields(spec, nodes, await current(), directory) },
     retry,
     runs: {
-      nodes: nodes.length === 0 ? [anyMaster] : [...new Set([...namesOf(nodes), ...restored])],
+      nodes: nodes.length === 0 ? [anyCoordinator] : [...new Set([...namesOf(nodes), ...restored])],
       scripts: scriptsOf([mayReturn && "allow_return", restored.length > 0 && "restore_pod_range"]),
       run,
     },

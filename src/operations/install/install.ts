@@ -107,6 +107,6 @@ async function findScripts(
     namesOf(chosen),
     (name) => !mastersFirst || joiningMasters.includes(name) ? "first" : "later",
   );
-  const needsRepairs = (cluster.assets.clusterRecord?.repairs ?? []).length > 0;
-  return { ...noDifferences, missing: first, changedScripts: later, needsRepairs };
+  const afterRestore = (cluster.assets.clusterRecord?.repairs ?? []).length > 0;
+  return { ...noDifferences, missing: first, changedScripts: later, afterRestore };
 }

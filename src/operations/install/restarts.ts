@@ -57,8 +57,8 @@ export async function describeRestarts(
   nodes: readonly NodeDefinition[],
 ): Promise<string[]> {
   const { spec: { definition }, assets: { manifest } } = cluster;
-  const digestOf = (part: string): string | undefined =>
-    manifest.files[sharedScriptPath(definition, `lib/${part}`)];
+  const digestOf = (file: string): string | undefined =>
+    manifest.files[sharedScriptPath(definition, `lib/${file}`)];
   const joined = await observeJoined(cluster, nodes);
   const changes = joined.flatMap(([nodeSpec, found]) =>
     (found ? hostChanges(definition, nodeSpec, found) : []).map((text) => ({
@@ -72,7 +72,7 @@ export async function describeRestarts(
       name: nodeSpec.node.nodeName,
     }))
   );
-  const [[first] = [], ...later] = turnsOf(definition, joined);
+  const [[first] = [], ...later] = riskyOrder(definition, joined);
   return [
     ...[...Map.groupBy(changes, ({ text }) => text)].map(([text, all]) =>
       `${listNames(all.map(({ name }) => name), 5)}: ${text}`
@@ -96,12 +96,12 @@ export function describeRestart(unit: string, names: readonly string[]): string 
 /** Where the launcher keeps the library of the last boot script. */
 const lastLibrary = `${posix.dirname(nodePaths.lastScript)}/lib`;
 
-/** @param digestOf a part of the library in the assets */
+/** @param digestOf a library file in the assets */
 function restartedUnits(
   definition: ClusterDefinition,
   nodeSpec: NodeSpec,
   found: NodeInEffect,
-  digestOf: (part: string) => string | undefined,
+  digestOf: (file: string) => string | undefined,
 ): string[] {
   const planned = new Map(nodeSpec.files.map(({ path, content }) => [path, sha256(content)]));
   const isOutdated = (unit: string, path: string): boolean =>
@@ -109,9 +109,9 @@ function restartedUnits(
     planned.has(path) && planned.get(path) !== found.files.get(path)?.sha256;
   const restarts = ({ name: unit, reads: paths = [], script }: Service): boolean => {
     if (unit === "containerd") return restartsContainerd(nodeSpec, found);
-    const part = script && paths.includes(script.path) ? script.from : undefined;
-    const hasNewCode = part !== undefined &&
-      digestOf(part) !== found.files.get(`${lastLibrary}/${part}`)?.sha256;
+    const file = script && paths.includes(script.path) ? script.from : undefined;
+    const hasNewCode = file !== undefined &&
+      digestOf(file) !== found.files.get(`${lastLibrary}/${file}`)?.sha256;
     // keepalived only reloads.
     return unit !== "keepalived" && found.units.get(unit)?.state === "active" &&
       (hasNewCode || paths.some((path) => isOutdated(unit, path)));
@@ -127,10 +127,10 @@ export async function orderRiskyRuns(
   cluster: LiveCluster,
   nodes: readonly NodeDefinition[],
 ): Promise<string[][]> {
-  return turnsOf(cluster.spec.definition, await observeJoined(cluster, nodes));
+  return riskyOrder(cluster.spec.definition, await observeJoined(cluster, nodes));
 }
 
-function turnsOf(definition: ClusterDefinition, joined: readonly JoinedNode[]): string[][] {
+function riskyOrder(definition: ClusterDefinition, joined: readonly JoinedNode[]): string[][] {
   const risky = joined.filter(([nodeSpec, found]) =>
     !found || restartsContainerd(nodeSpec, found) ||
     hostChanges(definition, nodeSpec, found).length > 0

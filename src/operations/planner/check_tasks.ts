@@ -16,7 +16,7 @@ export function assertTasksCanRun(
 ): void {
   if (hasTask(tasks, "settings")) {
     // A setting that someone has added must not keep a cluster from getting its data back.
-    if (!compared.request.removesSettings && !differences.needsRepairs) {
+    if (!compared.request.removesSettings && !differences.afterRestore) {
       assertNothingIsLost(cluster, compared);
     }
     assertPoliciesCanChange(cluster.spec.definition, compared.observed);

@@ -61,7 +61,7 @@ export interface Differences {
   /** Nodes of the cluster that are not in the definition. */
   readonly extra: readonly ExtraNode[];
   /** Whether an earlier restore has to be finished. */
-  readonly needsRepairs: boolean;
+  readonly afterRestore: boolean;
   readonly changesSettings: boolean;
   /** Whether the API gets another address. */
   readonly changesAddress: boolean;
@@ -96,7 +96,7 @@ export const noDifferences: Differences = {
   startsServices: false,
   damaged: [],
   extra: [],
-  needsRepairs: false,
+  afterRestore: false,
   changesSettings: false,
   changesAddress: false,
   changesApiFiles: false,
@@ -141,7 +141,7 @@ export async function findDifferences(
   return {
     missing: names,
     replaced: namesOf(missing.filter((node) => isReplaced(node, observed)).map(({ node }) => node)),
-    startsServices: own.some(({ repair }) => repair === "start"),
+    startsServices: own.some(({ fixedBy }) => fixedBy === "start"),
     ...orderBootScripts(
       own.filter(({ node }) => chosenNames.has(node ?? "")),
       changed,
@@ -149,14 +149,14 @@ export async function findDifferences(
     ),
     otherScripts,
     extra: extraNodes(definition, observed),
-    needsRepairs: (assets.clusterRecord?.repairs ?? []).length > 0,
+    afterRestore: (assets.clusterRecord?.repairs ?? []).length > 0,
     changesSettings: hasOtherSettings(settings, spec) ||
       inSettings(own).some(({ isManual }) => request.removesSettings || !isManual),
     changesAddress,
     changesApiFiles: usesOtherApiServerFiles(settings, spec),
-    changesNetwork: own.some(({ repair }) => repair === "network"),
-    changesTaints: own.some(({ repair }) => repair === "taints"),
-    spreadsDns: own.some(({ repair }) => repair === "dns"),
+    changesNetwork: own.some(({ fixedBy }) => fixedBy === "network"),
+    changesTaints: own.some(({ fixedBy }) => fixedBy === "taints"),
+    spreadsDns: own.some(({ fixedBy }) => fixedBy === "dns"),
     ...versions,
     ...await findRenewals(cluster, observed),
   };
@@ -267,7 +267,7 @@ function orderBootScripts(
   changed: readonly string[],
   canRunFirst: boolean,
 ): Pick<Differences, "damaged" | "changedScripts"> {
-  const broken = differences.filter(({ repair, isNote }) => repair === "boot-script" && !isNote);
+  const broken = differences.filter(({ fixedBy, isNote }) => fixedBy === "boot-script" && !isNote);
   // A list of masters changes together with the masters.
   const urgent = broken.filter(({ rule }) => rule !== "old-masters");
   const damaged = canRunFirst ? affectedNodes(urgent) : [];

@@ -24,13 +24,13 @@ export async function networkStage(
   return {
     title: `pod network, on ${master} first; a change that harms a node is undone`,
     // A broken pod network makes all nodes NotReady.
-    repairs: namesOf(allNodes(definition)),
+    changes: namesOf(allNodes(definition)),
     details: [
-      ...differences.filter(({ repair }) => repair === "network").map(describeDifference),
+      ...differences.filter(({ fixedBy }) => fixedBy === "network").map(describeDifference),
       ...describeRollout(definition),
     ],
     listsAll: true,
-    runs: [{ operation: "apply_network", nodes: [master], parameters: { revision } }],
+    runs: [{ script: "apply_network", nodes: [master], parameters: { revision } }],
   };
 }
 

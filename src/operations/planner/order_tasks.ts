@@ -13,7 +13,7 @@ type ClusterTask =
   | "firewall"
   | "pack"
   | "start"
-  | "repair"
+  | "after-restore"
   | "settings"
   | "network"
   | "taints"
@@ -63,7 +63,7 @@ export function orderTasks(differences: Differences, removesNodes: boolean): Tas
     ...forNodes("fix", differences.damaged),
     ...forNodes("remove", [...(installsLast ? replaced : []), ...names(leaving.filter(blocks))]),
     ...(installsLast ? [] : install),
-    ...onlyIf("repair", differences.needsRepairs),
+    ...onlyIf("after-restore", differences.afterRestore),
     // Before the upgrade, because the new release may not know a setting that goes away.
     ...onlyIf("settings", differences.changesSettings),
     ...onlyIf("etcd-settings", differences.onlyTunesEtcd === true),

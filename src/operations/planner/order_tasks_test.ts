@@ -19,9 +19,9 @@ const table: readonly (readonly [Partial<Differences>, boolean, string])[] = [
   [{ extra: [worker, lostMaster], missing: ["m3"] }, true, "remove m9, install m3, remove w9"],
   [{ extra: [master, lostMaster], upgrade }, true, "remove m9 m8, upgrade, renew"],
   [
-    { ...replaced, changesSettings: true, needsRepairs: true },
+    { ...replaced, changesSettings: true, afterRestore: true },
     false,
-    "install m2, repair, settings",
+    "install m2, after-restore, settings",
   ],
   [{ missing: ["w1"], changesSettings: true, changesAddress: true }, false, "settings, install w1"],
   [

@@ -11,7 +11,7 @@ export async function taintsStage(
   differences: readonly Difference[],
 ): Promise<Stage> {
   const { ports, assets, spec } = cluster;
-  const changes = differences.filter((one) => one.repair === "taints");
+  const changes = differences.filter((one) => one.fixedBy === "taints");
   const master = await findCoordinator(cluster);
   const byNode = Map.groupBy(changes, ({ node }) => node ?? "");
   // Nodes that only lose taints come first, so that evicted pods can go there.
@@ -28,7 +28,7 @@ export async function taintsStage(
     ),
     listsAll: true,
     effects: changes.map(({ node = "", taint }) => ({ kind: "taint", node, taint })),
-    runs: [{ operation: "apply_taints", nodes: [master], inputs: () => ({ taints }) }],
+    runs: [{ script: "apply_taints", nodes: [master], inputs: () => ({ taints }) }],
     async after() {
       await assets.change(() => recordTaints(ports, assets, spec.definition, true));
     },

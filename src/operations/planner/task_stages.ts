@@ -6,7 +6,7 @@ import {
 } from "../../cluster/compare/difference.ts";
 import { selectNodes } from "../../cluster/select_nodes.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
-import { repairStages } from "../etcd/repair_restored.ts";
+import { afterRestoreStages } from "../etcd/after_restore.ts";
 import { bootScriptStage } from "../install/boot_script_stage.ts";
 import { firewallStage } from "../install/check_machines.ts";
 import { loadBalancerStages } from "../load_balancers.ts";
@@ -42,8 +42,8 @@ export async function stagesOf(task: Task, situation: Situation): Promise<Stage[
       return [await scriptStage(situation, "run the changed boot script", task.names)];
     case "dns":
       return [await scriptStage(situation, "spread CoreDNS over several nodes", [])];
-    case "repair":
-      return repairStages(cluster, { onlyIfReady: compared === undefined });
+    case "after-restore":
+      return afterRestoreStages(cluster, { onlyIfReady: compared === undefined });
   }
   if (compared === undefined) throw new Error(`the task ${task.kind} needs a comparison`);
   return [await comparedStage(task, { ...situation, compared })];
@@ -156,15 +156,15 @@ function scriptStage(
   title: string,
   names: readonly string[],
 ): Promise<Stage> {
-  const isRepaired = ({ repair, node = "" }: Difference): boolean =>
-    repair === "dns" || repair === "boot-script" && names.includes(node);
+  const isFixed = ({ fixedBy, node = "" }: Difference): boolean =>
+    fixedBy === "dns" || fixedBy === "boot-script" && names.includes(node);
   const isOnlyOne = installation !== undefined && !hasTask(tasks, "update");
   return bootScriptStage(cluster, names.length === 0 ? [] : selectNodes(cluster.spec, names), {
     title,
-    reasons: compared?.differences.filter(isRepaired).map(describeDifference) ?? [],
+    reasons: compared?.differences.filter(isFixed).map(describeDifference) ?? [],
     postponed,
     planned: isOnlyOne ? installation : undefined,
-    isLastForWorkers: isOnlyOne && !hasTask(tasks, "repair"),
+    isLastForWorkers: isOnlyOne && !hasTask(tasks, "after-restore"),
   });
 }
 

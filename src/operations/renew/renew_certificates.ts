@@ -170,13 +170,13 @@ export function renewalRuns(
     Math.floor(startedAt.get(name) ?? runs.nodes.get(name)?.greeting.clock ?? 0);
   const together = order === "together";
   const masters: Run = {
-    operation: "renew",
+    script: "renew",
     nodes: namesOf(nodes.filter(({ role }) => role === "master")),
     parameters: { force, forceQuorumLoss },
     inputs: (name) => ({ since: since(name), days: clusterRenewalDays(spec.definition), together }),
   };
   return [...together ? [masters] : oneByOne(masters), {
-    operation: "renew_kubelet",
+    script: "renew_kubelet",
     // Machines that were never installed have no CA.
     nodes: namesOf(nodes).filter((name) => runs.nodes.get(name)?.greeting.caSha256 !== ""),
     parameters: { force },

@@ -169,7 +169,7 @@ export function removalStage(cluster: LiveCluster, plan: ResetPlan, removal: Rem
       ? "the user accepts the loss of etcd, or the machines are not in this cluster"
       : undefined,
     // Without a dead member, the other masters can afford a restart again.
-    repairs: plan.nodes.some(({ peerUrl }) => peerUrl !== "")
+    changes: plan.nodes.some(({ peerUrl }) => peerUrl !== "")
       ? [...removal.names, ...plan.coordinator === undefined ? [] : [plan.coordinator]]
       : removal.names,
     details: describeReset(plan, removal.settings),

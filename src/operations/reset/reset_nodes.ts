@@ -53,7 +53,7 @@ export function cleanRun(
   { purgePackages }: Pick<ResetSettings, "purgePackages">,
 ): Run {
   return {
-    operation: "clean",
+    script: "clean",
     nodes,
     parameters: { purgePackages },
     inputs: () => ({ etcdMember }),
@@ -75,7 +75,7 @@ function removalRuns(
   if (coordinator === undefined) return clean;
   const nodes = [coordinator];
   const removeMember: Run = {
-    operation: "remove_member",
+    script: "remove_member",
     nodes,
     parameters: { forceQuorumLoss },
     inputs: () => ({ leavingPeerUrl: peerUrl }),
@@ -83,20 +83,20 @@ function removalRuns(
   // Without its etcd member, the master's API server would fail all requests until load balancers notice. So it stops
   // first, and starts again if the cluster still needs this master.
   const stopAndRemove: RemovalRun[] = [
-    { operation: "stop_control_plane", nodes: [name] },
-    { ...removeMember, undo: { operation: "restart_kubelet", nodes: [name] } },
+    { script: "stop_control_plane", nodes: [name] },
+    { ...removeMember, undo: { script: "restart_kubelet", nodes: [name] } },
   ];
   return [
     // The script does not wait for the pods of an unreachable node if its kubelet has stopped reporting.
     {
-      operation: "leave",
+      script: "leave",
       nodes,
       parameters: { drainSeconds, force },
       inputs: () => ({ leaving: name, reached }),
     },
     ...peerUrl === "" ? [] : reached && !isOfOtherCluster ? stopAndRemove : [removeMember],
     ...clean,
-    { operation: "forget", nodes, inputs: () => ({ leaving: name }) },
+    { script: "forget", nodes, inputs: () => ({ leaving: name }) },
   ];
 }
 
@@ -113,7 +113,7 @@ async function removeNode(
     const message = outcome.message && place !== name
       ? `${outcome.message} on ${place}`
       : outcome.message;
-    const staysInCluster = run.operation === "clean" && run !== runs.at(-1);
+    const staysInCluster = run.script === "clean" && run !== runs.at(-1);
     outcomes.push({ ...staysInCluster ? addNoCleanHint(outcome) : outcome, node: name, message });
     if (outcome.state === "ok") continue;
     if (run.undo !== undefined) await startRun(scripts, run.undo, name);

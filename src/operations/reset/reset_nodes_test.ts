@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome, OnProgress } from "../../runs/run_events.ts";
 import type { ScriptInputs } from "../../runs/script_runs.ts";
-import type { OperationName } from "../../spec/scripts.ts";
-import { OperationSequence } from "../sequence.ts";
+import type { ScriptName } from "../../spec/scripts.ts";
+import { RunSequence } from "../sequence.ts";
 import { runInOrder } from "../stage_runs.ts";
 import type { LeavingNode, ResetPlan } from "./plan_reset.ts";
 import { cleanRun, removalProcedure, type ResetSettings } from "./reset_nodes.ts";
@@ -30,8 +30,8 @@ class RecordedRuns {
 
   constructor(readonly failing = "") {}
 
-  run(node: string, operation: OperationName, inputs: ScriptInputs = {}): Promise<NodeOutcome> {
-    this.started.push(`${node} ${operation}`);
+  run(node: string, script: ScriptName, inputs: ScriptInputs = {}): Promise<NodeOutcome> {
+    this.started.push(`${node} ${script}`);
     this.inputs.push(inputs);
     const state = this.failing === this.started.at(-1) ? "failed" : "ok";
     const message = state === "ok" ? undefined : "failed in step drain";
@@ -39,7 +39,7 @@ class RecordedRuns {
       ...skippedOutcome(node, ""),
       state,
       message,
-      changed: [`${operation}'s`],
+      changed: [`${script}'s`],
     });
   }
 }
@@ -52,7 +52,7 @@ async function remove(
   how: ResetSettings,
   onEvent: OnProgress,
 ) {
-  const sequence = new OperationSequence(runs, onEvent);
+  const sequence = new RunSequence(runs, onEvent);
   await removalProcedure(plan, how).run(sequence);
   return sequence.outcomes;
 }
@@ -161,7 +161,7 @@ Deno.test("removalProcedure() does not expect another cluster to have removed it
 
 Deno.test("cleanRun() cleans all nodes, even if one fails", async () => {
   const runs = new RecordedRuns("m0 clean");
-  const sequence = new OperationSequence(runs);
+  const sequence = new RunSequence(runs);
   await runInOrder(sequence, [cleanRun(["m0", "w0"], "lost", { purgePackages: true })]);
   assert.deepEqual(sequence.outcomes.map(({ state }) => state), ["failed", "ok"]);
   assert.deepEqual(runs.inputs[1], { etcdMember: "lost", purgePackages: "yes" });

@@ -14,8 +14,8 @@ import {
   type FittedSnapshot,
 } from "../etcd/restore.ts";
 import { identityOf } from "../upgrade/last_upgrade.ts";
+import type { Rollback } from "./both_ways.ts";
 import { returningNodes } from "./plan_rollback.ts";
-import type { Rollback } from "./rollback_parts.ts";
 
 /** Whether the masters are in the middle of the restore of a rollback. */
 export function isRestoring({ masters }: LiveCluster): boolean {
@@ -94,10 +94,10 @@ async function findObjections(
 }
 
 /** The user can remove these reasons. */
-function findCurable({ cluster, observed, differences, steps, versions }: Rollback): string[] {
+function findCurable({ cluster, observed, differences, toUndo, versions }: Rollback): string[] {
   const silent = versions.nodes.filter(({ node: { nodeName }, inCluster }) =>
     observed.failures.has(nodeName) &&
-    (inCluster === undefined || returningNodes(steps).includes(nodeName))
+    (inCluster === undefined || returningNodes(toUndo).includes(nodeName))
   );
   const keep =
     "the old kubeadm writes the manifests from the definition, so add this there, or remove it";

@@ -10,11 +10,10 @@ import { isPartial } from "../rollout/choose_nodes.ts";
 import { controlsOf } from "../rollout/controls.ts";
 import { paceNotes, workersAtOnce } from "../rollout/pace.ts";
 import { nodeByNode } from "../rollout/rollout.ts";
-import { anyMaster } from "../sequence.ts";
+import { anyCoordinator } from "../sequence.ts";
 import type { Run } from "../stage_runs.ts";
 import { drainedNodes } from "../upgrade/installed_versions.ts";
 import type { PlannedChange } from "../upgrade/plan_upgrade.ts";
-import { returningNodes } from "./plan_rollback.ts";
 import {
   describeChanged,
   planDownloads,
@@ -22,18 +21,19 @@ import {
   type Rollback,
   rollbackFields,
   rollbackRun,
-} from "./rollback_parts.ts";
+} from "./both_ways.ts";
+import { returningNodes } from "./plan_rollback.ts";
 
 /** Takes nodes back one after another, while the cluster stays in use. It loses nothing. */
 export async function rollBackInPlace(rollback: Rollback): Promise<Plan> {
-  const { cluster, request, steps, versions, observed } = rollback;
+  const { cluster, request, toUndo, versions, observed } = rollback;
   const { definition } = cluster.spec;
-  const downloads = await planDownloads(cluster, returningNodes(steps));
+  const downloads = await planDownloads(cluster, returningNodes(toUndo));
   const width = Math.min(
-    steps.workers.length,
+    toUndo.workers.length,
     workersAtOnce(request.maxUnavailable, versions.nodes.map(({ node }) => node)),
   );
-  const hasNodes = returningNodes(steps).length > 0;
+  const hasNodes = returningNodes(toUndo).length > 0;
   return await withDrainForecast(cluster, {
     ...downloads,
     document: rollbackFields(rollback),
@@ -50,7 +50,7 @@ export async function rollBackInPlace(rollback: Rollback): Promise<Plan> {
         hasNodes && definition.applicationCheck !== undefined && !request.skipsCheck,
         "If the check fails because of the new version, add --skip-check.",
       ], [
-        steps.masters.length > 0 && definition.masters.length < 3,
+        toUndo.masters.length > 0 && definition.masters.length < 3,
         "With fewer than three masters, the API is unavailable while a master restarts.",
       ]),
     ],
@@ -60,7 +60,7 @@ export async function rollBackInPlace(rollback: Rollback): Promise<Plan> {
 
 /** The order is that of an upgrade in reverse, so no kubelet is newer than an API server. But broken nodes come first. */
 function nodesStage(rollback: Rollback, width: number): Stage {
-  const { cluster, request, steps, versions } = rollback;
+  const { cluster, request, toUndo, versions } = rollback;
   const broken = brokenNodes(rollback);
   const working = (changed: readonly PlannedChange[]): PlannedChange[] =>
     changed.filter(({ node }) => !broken.some((one) => one.node === node));
@@ -70,18 +70,18 @@ function nodesStage(rollback: Rollback, width: number): Stage {
   return {
     title: "go back, one node after another",
     ...nodesGuards(rollback, names(broken)),
-    repairs: returningNodes(steps),
+    changes: returningNodes(toUndo),
     spec: cluster.spec,
     details: [
       ...describeChanged(broken).map((line) => `${line}; it is broken, so it is not drained`),
-      ...describeChanged([...working(steps.workers), ...working(steps.masters), ...steps.etcd]),
+      ...describeChanged([...working(toUndo.workers), ...working(toUndo.masters), ...toUndo.etcd]),
     ],
     runs: nodeByNode({
-      groups: [
+      runs: [
         { ...run(broken), drain: "impossible" },
-        { ...run(working(steps.workers)), drain: "by-master", width },
-        { ...run(working(steps.masters)), drain: "by-master" },
-        { operation: "upgrade_etcd", nodes: names(steps.etcd), drain: "unneeded" },
+        { ...run(working(toUndo.workers)), drain: "by-master", width },
+        { ...run(working(toUndo.masters)), drain: "by-master" },
+        { script: "upgrade_etcd", nodes: names(toUndo.etcd), drain: "unneeded" },
       ],
       interrupted: drainedNodes(versions),
     }, controlsOf(cluster, request)),
@@ -89,19 +89,19 @@ function nodesStage(rollback: Rollback, width: number): Stage {
 }
 
 /** The new version may be the reason why these nodes do not work. */
-function brokenNodes({ cluster, steps, observed }: Rollback): PlannedChange[] {
+function brokenNodes({ cluster, toUndo, observed }: Rollback): PlannedChange[] {
   const ready = readyMasters(cluster.spec.definition, observed);
   const notReady = (unlessDown(observed.kubernetesNodes) ?? []).filter((one) =>
     one.ready !== "True"
   ).map(({ name }) => name);
   return [
-    ...steps.masters.filter(({ node }) => !ready.includes(node) || notReady.includes(node)),
-    ...steps.workers.filter(({ node }) => notReady.includes(node)),
+    ...toUndo.masters.filter(({ node }) => !ready.includes(node) || notReady.includes(node)),
+    ...toUndo.workers.filter(({ node }) => notReady.includes(node)),
   ].filter(({ node }) => !observed.failures.has(node));
 }
 
 function nodesGuards(
-  { cluster, steps, observed }: Rollback,
+  { cluster, toUndo, observed }: Rollback,
   mayRepair: readonly string[],
 ): StageGuards {
   const { definition } = cluster.spec;
@@ -113,14 +113,14 @@ function nodesGuards(
   ) {
     return { rescue: "the new version may be why no API server works" };
   }
-  return { alsoNeeds: [{ kind: "restart", nodes: returningNodes(steps), mayRepair }] };
+  return { alsoNeeds: [{ kind: "restart", nodes: returningNodes(toUndo), mayRepair }] };
 }
 
 function clusterStage(cluster: LiveCluster): Stage {
   return {
     title: "give kube-proxy and kubeadm's ConfigMap the old version",
     details: [],
-    runs: [{ operation: "roll_back_cluster", nodes: [anyMaster] }],
+    runs: [{ script: "roll_back_cluster", nodes: [anyCoordinator] }],
     after: () => recordRollback(cluster),
   };
 }

@@ -32,10 +32,10 @@ import {
   targetVersions,
 } from "../upgrade/installed_versions.ts";
 import { changedNodes, planUpgrade } from "../upgrade/plan_upgrade.ts";
+import { type Rollback, rollbackFields, type RollbackRequest } from "./both_ways.ts";
 import { isRestoring } from "./find_snapshot.ts";
 import { rollBackInPlace } from "./in_place.ts";
 import { planRollback, returningNodes } from "./plan_rollback.ts";
-import { type Rollback, rollbackFields, type RollbackRequest } from "./rollback_parts.ts";
 import { rollBackWithSnapshot } from "./with_snapshot.ts";
 
 /** Without a choice of nodes, the definition must have the old versions, and the whole cluster gets them. */
@@ -60,10 +60,10 @@ export function rollback(request: RollbackRequest): Operation {
 
 async function makePlan(current: LiveCluster, request: RollbackRequest): Promise<Plan> {
   const rollback = await readRollback(current, request);
-  const { cluster, steps } = rollback;
+  const { cluster, toUndo } = rollback;
   const last = cluster.assets.clusterRecord?.lastUpgrade;
-  const restores = !isPartial(request) && (steps.needsSnapshot || isRestoring(cluster));
-  const hasNoNodes = !restores && returningNodes(steps).length === 0;
+  const restores = !isPartial(request) && (toUndo.needsSnapshot || isRestoring(cluster));
+  const hasNoNodes = !restores && returningNodes(toUndo).length === 0;
   if (hasNoNodes && last === undefined) throw noUpgradeError(cluster);
   const plan = hasNoNodes && (isPartial(request) || isDeepStrictEqual(last?.from, last?.to))
     ? idlePlan(rollback)
@@ -94,7 +94,7 @@ async function makePlan(current: LiveCluster, request: RollbackRequest): Promise
 
 /** The boot scripts have the versions too. Until they have run, `status` does not compare the files of the nodes. */
 async function bootScriptStages(
-  { cluster, request, observed, versions, steps }: Rollback,
+  { cluster, request, observed, versions, toUndo }: Rollback,
 ): Promise<Stage[]> {
   const { spec, assets, ports } = cluster;
   if (isPartial(request) || hasUnknownSettings(assets.clusterRecord)) return [];
@@ -109,7 +109,7 @@ async function bootScriptStages(
   const nodes = changed.filter(({ nodeName }) => !blocked.includes(nodeName));
   if (nodes.length === 0) return [];
   // A node that has had no turn in the upgrade may be older than the versions to which the others return.
-  const returning = [...returningNodes(steps), ...steps.etcd.map(({ node }) => node)];
+  const returning = [...returningNodes(toUndo), ...toUndo.etcd.map(({ node }) => node)];
   const postponed = changedNodes(planUpgrade(versions, targetVersions(spec.definition), 1))
     .filter((name) => !returning.includes(name));
   return [
@@ -160,7 +160,7 @@ async function readRollback(current: LiveCluster, request: RollbackRequest): Pro
     cluster,
     request,
     versions,
-    steps: planRollback(versions.nodes, targetVersions(cluster.spec.definition)),
+    toUndo: planRollback(versions.nodes, targetVersions(cluster.spec.definition)),
   };
 }
 

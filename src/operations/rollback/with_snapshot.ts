@@ -6,10 +6,8 @@ import { newSnapshotPath, saveSnapshot } from "../../snapshots/take_snapshot.ts"
 import { linesIf } from "../../text.ts";
 import { planData, type PlannedRestore, restorePlan } from "../etcd/restore.ts";
 import { backupDirectory } from "../etcd/restore_etcd.ts";
-import { describeRepairs } from "../etcd/restore_plan.ts";
+import { describeAfterRestore } from "../etcd/restore_plan.ts";
 import type { Plan, Stage } from "../plan.ts";
-import { findSnapshot } from "./find_snapshot.ts";
-import { returningNodes } from "./plan_rollback.ts";
 import {
   describeChanged,
   planDownloads,
@@ -17,11 +15,13 @@ import {
   type Rollback,
   rollbackFields,
   rollbackRun,
-} from "./rollback_parts.ts";
+} from "./both_ways.ts";
+import { findSnapshot } from "./find_snapshot.ts";
+import { returningNodes } from "./plan_rollback.ts";
 
 /** Takes the workers back, and then the masters together with the snapshot of the upgrade. */
 export async function rollBackWithSnapshot(rollback: Rollback): Promise<Plan> {
-  const { cluster, request, steps, observed } = rollback;
+  const { cluster, request, toUndo, observed } = rollback;
   const { clusterName, masters } = cluster.spec.definition;
   const snapshot = await findSnapshot(rollback);
   const planned = await planData(
@@ -32,14 +32,14 @@ export async function rollBackWithSnapshot(rollback: Rollback): Promise<Plan> {
   );
   const restore = restorePlan(cluster, planned, {
     title: "stop all masters, and start them with the old versions and the snapshot",
-    details: describeChanged([...steps.masters, ...steps.etcd]),
+    details: describeChanged([...toUndo.masters, ...toUndo.etcd]),
     after: () => recordRollback(cluster),
   });
   // Claimed masters accept only the runs of the restore, and everything before it is done.
   const resumes = planned.claims.resumed !== undefined;
   const downloads = await planDownloads(
     cluster,
-    resumes ? [] : [...new Set([...namesOf(masters), ...returningNodes(steps)])],
+    resumes ? [] : [...new Set([...namesOf(masters), ...returningNodes(toUndo)])],
   );
   const hasQuorum = ["ok", "slow"].includes(computeQuorum(unlessDown(observed.etcd) ?? []).state);
   const newSnapshot = hasQuorum && !resumes ? newSnapshotPath(cluster) : undefined;
@@ -56,7 +56,7 @@ export async function rollBackWithSnapshot(rollback: Rollback): Promise<Plan> {
     stages: [
       ...downloads.stages,
       ...newSnapshot === undefined ? [] : [snapshotStage(cluster, newSnapshot)],
-      ...resumes || steps.workers.length === 0 ? [] : [workersStage(rollback)],
+      ...resumes || toUndo.workers.length === 0 ? [] : [workersStage(rollback)],
       ...restore.stages,
     ],
     ...describeLoss(rollback, planned, newSnapshot),
@@ -64,7 +64,7 @@ export async function rollBackWithSnapshot(rollback: Rollback): Promise<Plan> {
 }
 
 function describeLoss(
-  { cluster, steps }: Rollback,
+  { cluster, toUndo }: Rollback,
   { snapshot, claims, inputs }: PlannedRestore,
   newSnapshot: string | undefined,
 ): Pick<Plan, "notes" | "hints" | "confirmation" | "nextSteps"> {
@@ -81,10 +81,10 @@ function describeLoss(
         "etcd has no quorum, so hakube cannot take a new snapshot first.",
       ]),
       `Each master keeps a copy of its current data in ${copy}`,
-      ...describeRepairs(snapshot.fit),
+      ...describeAfterRestore(snapshot.fit),
     ],
     hints: linesIf([
-      steps.workers.length > 0,
+      toUndo.workers.length > 0,
       "to take back only the workers, which loses nothing: hakube rollback DEFINITION --role worker",
     ]),
     confirmation: {
@@ -107,7 +107,7 @@ function snapshotStage(cluster: LiveCluster, path: string): Stage {
 }
 
 /** A drain would gain nothing, because the restore replaces their pods. If a worker fails, no data is lost yet. */
-function workersStage({ cluster, steps: { workers } }: Rollback): Stage {
+function workersStage({ cluster, toUndo: { workers } }: Rollback): Stage {
   const runs = [rollbackRun(cluster, workers.map(({ node }) => node), true)];
   return {
     title: "take back all workers at once",

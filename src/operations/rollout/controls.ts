@@ -31,7 +31,7 @@ export function controlsOf(
   return {
     drainSeconds,
     checkSeconds: skipsCheck ? undefined : spec.definition.applicationCheck?.seconds,
-    findMasters: () => findCoordinators(cluster),
+    findCoordinators: () => findCoordinators(cluster),
     pause: pauses ? pause : undefined,
   };
 }

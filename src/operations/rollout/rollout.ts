@@ -6,7 +6,7 @@
 import { mapLimit } from "../../concurrency.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
 import { scriptsOf } from "../planned_scripts.ts";
-import { anyMaster, OperationSequence, splitIntoBatches } from "../sequence.ts";
+import { anyCoordinator, RunSequence, splitIntoBatches } from "../sequence.ts";
 import {
   type Procedure,
   procedureOf,
@@ -15,11 +15,11 @@ import {
   scriptsIn,
   startRun,
 } from "../stage_runs.ts";
-import { HelpingMasters } from "./helping_masters.ts";
+import { Coordinators } from "./coordinators.ts";
 
-/** Nodes that run the same script. A group starts when the one before it has finished. */
-export interface Group extends Run {
-  /** How many of them are out at the same time. Default: one. */
+/** A run that goes through its nodes in turn. It starts when the one before it has finished. */
+export interface RolloutRun extends Run {
+  /** How many nodes are out at the same time. Default: one. */
   readonly width?: number | undefined;
   /**
    * - `by-master`: a master drains each node, and uncordons it
@@ -34,7 +34,7 @@ export interface Group extends Run {
 export interface Rollout {
   /** These runs stop nothing, so they do not wait for the check. */
   readonly preparations?: readonly Run[];
-  readonly groups: readonly Group[];
+  readonly runs: readonly RolloutRun[];
   /** Names of the nodes that an earlier command has left drained. No check could pass before they are back. */
   readonly interrupted: readonly string[];
 }
@@ -45,7 +45,7 @@ export interface Controls {
   /** The time limit of the check. Without it, there is no check. */
   readonly checkSeconds?: number | undefined;
   /** Returns the names of one or more masters whose API server is ready. */
-  readonly findMasters: () => Promise<readonly string[]>;
+  readonly findCoordinators: () => Promise<readonly string[]>;
   /** Returns when this node may start. @throws if the user stops here */
   readonly pause?: ((node: string) => Promise<void>) | undefined;
 }
@@ -54,20 +54,20 @@ export interface Controls {
 export function nodeByNode(rollout: Rollout, controls: Controls): Procedure {
   const { drainSeconds, checkSeconds } = controls;
   const { preparations = [] } = rollout;
-  const groups = rollout.groups.filter(({ nodes }) => nodes.length > 0);
-  const has = (...kinds: Group["drain"][]): boolean =>
-    groups.some(({ drain }) => kinds.includes(drain));
-  const drained = groups.filter(({ drain }) => drain === "by-master" || drain === "itself");
+  const runs = rollout.runs.filter(({ nodes }) => nodes.length > 0);
+  const has = (...kinds: RolloutRun["drain"][]): boolean =>
+    runs.some(({ drain }) => kinds.includes(drain));
+  const drained = runs.filter(({ drain }) => drain === "by-master" || drain === "itself");
   const needsOtherNode = has("by-master") && !has("itself", "impossible");
   return {
     nodes: [
       ...new Set([
-        ...procedureOf([...preparations, ...groups]).nodes,
-        ...needsOtherNode ? [anyMaster] : [],
+        ...procedureOf([...preparations, ...runs]).nodes,
+        ...needsOtherNode ? [anyCoordinator] : [],
       ]),
     ],
     scripts: [
-      ...scriptsIn([...preparations, ...groups]),
+      ...scriptsIn([...preparations, ...runs]),
       ...scriptsOf([has("by-master") && "drain_nodes"], { drainSeconds }),
       ...scriptsOf([has("by-master", "impossible") && "uncordon_nodes"]),
       ...checkSeconds === undefined ? [] : scriptsOf(["check_applications"], { checkSeconds }),
@@ -75,18 +75,18 @@ export function nodeByNode(rollout: Rollout, controls: Controls): Procedure {
     drains: drained.flatMap(({ nodes, width = 1 }) => splitIntoBatches(nodes, width)),
     async run(sequence) {
       await runInOrder(sequence, preparations);
-      const broken = groups.flatMap(({ drain, nodes }) => drain === "impossible" ? nodes : []);
+      const broken = runs.flatMap(({ drain, nodes }) => drain === "impossible" ? nodes : []);
       const interrupted = rollout.interrupted.filter((node) =>
         drained.some(({ nodes }) => nodes.includes(node))
       );
-      const turns = new Turns(sequence, controls, new Set([...interrupted, ...broken]));
-      for (const group of groups) await turns.runGroup(group);
+      const running = new RunningRollout(sequence, controls, new Set([...interrupted, ...broken]));
+      for (const run of runs) await running.carryOut(run);
     },
   };
 }
 
-class Turns {
-  #helpers: Promise<HelpingMasters> | undefined;
+class RunningRollout {
+  #coordinators: Promise<Coordinators> | undefined;
   /** The check that the first healthy node waits for. */
   #firstCheck: Promise<void> | undefined;
   /** The last question to the user. It is undefined before the first node. */
@@ -95,28 +95,28 @@ class Turns {
 
   /** @param alreadyOut names of the nodes that are out of service, and whose turn has not begun */
   constructor(
-    readonly sequence: OperationSequence,
+    readonly sequence: RunSequence,
     readonly controls: Controls,
     readonly alreadyOut: Set<string>,
   ) {}
 
-  async runGroup(group: Group): Promise<void> {
+  async carryOut(run: RolloutRun): Promise<void> {
     const isOut = (node: string): number => Number(this.alreadyOut.has(node));
     // Masters keep their order, because the first one upgrades what all share.
-    const nodes = group.drain === "by-master"
-      ? group.nodes.toSorted((one, other) => isOut(other) - isOut(one))
-      : group.nodes;
-    await mapLimit(nodes, group.width ?? 1, (node) => this.#takeTurn(node, group));
-    await (await this.#helpers)?.finish();
-    this.#helpers = undefined;
+    const nodes = run.drain === "by-master"
+      ? run.nodes.toSorted((one, other) => isOut(other) - isOut(one))
+      : run.nodes;
+    await mapLimit(nodes, run.width ?? 1, (node) => this.#takeTurn(node, run));
+    await (await this.#coordinators)?.finish();
+    this.#coordinators = undefined;
   }
 
-  async #takeTurn(node: string, group: Group): Promise<void> {
-    const affectsPods = group.drain !== "unneeded";
+  async #takeTurn(node: string, run: RolloutRun): Promise<void> {
+    const affectsPods = run.drain !== "unneeded";
     if (affectsPods) await this.#pauseBefore(node);
     const isOut = affectsPods ? this.alreadyOut.delete(node) : this.alreadyOut.size > 0;
     if (!isOut) await (this.#firstCheck ??= this.#check("before", node));
-    const change = this.#change(node, group);
+    const change = this.#change(node, run);
     this.#changes.add(change);
     await change.finally(() => this.#changes.delete(change));
     if (!affectsPods || isOut && this.alreadyOut.size > 0) return;
@@ -132,33 +132,33 @@ class Turns {
     return this.#question = this.#question?.then(ask) ?? Promise.resolve();
   }
 
-  async #change(node: string, group: Group): Promise<void> {
+  async #change(node: string, run: RolloutRun): Promise<void> {
     const { sequence } = this;
-    const start = (): Promise<NodeOutcome> => startRun(sequence.runs, group, node);
-    const isDrained = group.drain === "by-master" && sequence.failed === undefined &&
-      await (await this.#findHelpers()).drain(node, this.controls.drainSeconds);
+    const start = (): Promise<NodeOutcome> => startRun(sequence.runs, run, node);
+    const isDrained = run.drain === "by-master" && sequence.failed === undefined &&
+      await (await this.#findCoordinators()).drain(node, this.controls.drainSeconds);
     // A node that has lost its pods finishes its turn, even if another one has failed in the meantime.
     if (isDrained) sequence.add(await start());
     else await sequence.attempt(node, start);
-    if ((isDrained || group.drain === "impossible") && sequence.hasSucceeded(node)) {
-      await (await this.#findHelpers()).uncordon(node);
+    if ((isDrained || run.drain === "impossible") && sequence.hasSucceeded(node)) {
+      await (await this.#findCoordinators()).uncordon(node);
     }
   }
 
   async #check(moment: "before" | "after", checkedNode: string): Promise<void> {
     const { checkSeconds } = this.controls;
     if (checkSeconds === undefined || this.sequence.failed !== undefined) return;
-    const helpers = await this.#findHelpers();
+    const coordinators = await this.#findCoordinators();
     // A single master could not uncordon the other workers while the check waits for them.
-    while (helpers.names.length === 1 && this.#changes.size > 0) {
+    while (coordinators.names.length === 1 && this.#changes.size > 0) {
       await Promise.allSettled(this.#changes);
     }
-    await helpers.check({ moment, checkedNode, checkSeconds });
+    await coordinators.check({ moment, checkedNode, checkSeconds });
   }
 
-  #findHelpers(): Promise<HelpingMasters> {
-    return this.#helpers ??= this.controls.findMasters().then((names) =>
-      new HelpingMasters(names, this.sequence)
+  #findCoordinators(): Promise<Coordinators> {
+    return this.#coordinators ??= this.controls.findCoordinators().then((names) =>
+      new Coordinators(names, this.sequence)
     );
   }
 }

@@ -6,7 +6,7 @@ import { skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome, OnMessage } from "../../runs/run_events.ts";
 import type { ScriptInputs } from "../../runs/script_runs.ts";
 import { onlyPlanned } from "../planned_scripts.ts";
-import { OperationSequence } from "../sequence.ts";
+import { RunSequence } from "../sequence.ts";
 import { workersAtOnce } from "./pace.ts";
 import { type Controls, nodeByNode } from "./rollout.ts";
 
@@ -17,30 +17,30 @@ class Site {
   readonly log: string[] = [];
   readonly out = new Set<string>();
   failing = "";
-  secondsOf: (operation: string, node: string) => number = () => 1;
+  secondsOf: (script: string, node: string) => number = () => 1;
   readonly #busy = new Set<string>();
   readonly #timers: { at: number; resolve: () => void }[] = [];
 
   async run(
     node: string,
-    operation: string,
+    script: string,
     inputs: ScriptInputs = {},
     onMessage?: OnMessage,
   ): Promise<NodeOutcome> {
     assert.ok(!this.#busy.has(node), `${node} has another run`);
     this.#busy.add(node);
     const targets = (inputs.nodes ?? inputs.checkedNode ?? node).split(" ");
-    const line = `${inputs.moment ?? operation.split("_")[0]} ${targets}`;
+    const line = `${inputs.moment ?? script.split("_")[0]} ${targets}`;
     this.log.push(line);
     await Promise.all(targets.map(async (target, index) => {
-      if (operation === "drain_nodes") {
+      if (script === "drain_nodes") {
         this.mostOut = Math.max(this.mostOut, this.out.add(target).size);
       }
       await new Promise<void>((resolve) =>
-        this.#timers.push({ at: this.now + this.secondsOf(operation, target), resolve })
+        this.#timers.push({ at: this.now + this.secondsOf(script, target), resolve })
       );
-      if (operation === "uncordon_nodes") this.out.delete(target);
-      if (operation === "drain_nodes" && line !== this.failing) onMessage?.("drained", `${index}`);
+      if (script === "uncordon_nodes") this.out.delete(target);
+      if (script === "drain_nodes" && line !== this.failing) onMessage?.("drained", `${index}`);
     }));
     this.#busy.delete(node);
     return { ...skippedOutcome(node, ""), state: line === this.failing ? "failed" : "ok" };
@@ -52,14 +52,14 @@ class Site {
     controls: Partial<Controls> = {},
     interrupted: string[] = [],
   ): Promise<void> {
-    const groups = [{ operation: "upgrade_node", nodes, width, drain: "by-master" }] as const;
-    const findMasters = () => Promise.resolve(["m0", "m1", "m2"]);
-    const { run, scripts } = nodeByNode({ groups, interrupted }, {
+    const runs = [{ script: "upgrade_node", nodes, width, drain: "by-master" }] as const;
+    const findCoordinators = () => Promise.resolve(["m0", "m1", "m2"]);
+    const { run, scripts } = nodeByNode({ runs, interrupted }, {
       drainSeconds: 300,
-      findMasters,
+      findCoordinators,
       ...controls,
     });
-    const done = run(new OperationSequence(onlyPlanned(this, scripts)));
+    const done = run(new RunSequence(onlyPlanned(this, scripts)));
     done.catch(() => {});
     for (;;) {
       await setImmediate();
@@ -89,7 +89,7 @@ Deno.test("100 uneven workers at 10% are never more than ten out, and take at mo
       }]),
     );
     const site = new Site();
-    site.secondsOf = (operation, node) => times.get(node)?.[operation] ?? NaN;
+    site.secondsOf = (script, node) => times.get(node)?.[script] ?? NaN;
     await site.play(
       workers(100),
       workersAtOnce({ percent: 10 }, workers(100).map(() => ({ role: "worker" }))),

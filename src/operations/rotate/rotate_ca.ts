@@ -106,7 +106,7 @@ function renewAll(cluster: LiveCluster, state: RotationState): Run[] {
   const { definition } = cluster.spec;
   const nodes = state === "only" ? namesOf(definition.masters).slice(0, 1) : [];
   return [...renewalRuns(cluster, withoutGone(cluster, allNodes(definition)), renewal), {
-    operation: "remove_old_cas",
+    script: "remove_old_cas",
     nodes,
   }];
 }

@@ -14,7 +14,7 @@ import { rotate, type RotationDescription } from "./rotate_shared_key.ts";
 const onMasters = {
   nodes: ({ masters }: ClusterDefinition) => masters,
   runs: ({ spec }: LiveCluster) =>
-    oneByOne({ operation: "use_keys", nodes: namesOf(spec.definition.masters) }),
+    oneByOne({ script: "use_keys", nodes: namesOf(spec.definition.masters) }),
 };
 
 /** Replaces the key that encrypts Secrets, and encrypts all of them again. */
@@ -31,7 +31,7 @@ export function rotateEncryptionKey(): Operation {
       ],
     }),
     replaceOldData: (key) => ({
-      operation: "rewrite_secrets",
+      script: "rewrite_secrets",
       inputs: async () => ({ keyName: (await key.newKey()).name }),
     }),
   });
@@ -58,7 +58,7 @@ export function rotateServiceAccountKey(finish: boolean): Operation {
       removes ||= state === "only" || state === "used" && await removalTime(key, now) <= now;
       return serviceAccountDescription(state, removes);
     },
-    replaceOldData: () => ({ operation: "replace_tokens" }),
+    replaceOldData: () => ({ script: "replace_tokens" }),
     whyOldKeyStays: async (key, now) => {
       if (removes) return [];
       const time = await removalTime(key, now);

@@ -23,7 +23,7 @@ import {
 } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
 import { ask, type Operation, type Plan } from "../plan.ts";
-import type { OperationSequence } from "../sequence.ts";
+import type { RunSequence } from "../sequence.ts";
 import { type Run, runInOrder, scriptsIn } from "../stage_runs.ts";
 import type { RotationPlan } from "./rotation_plan.ts";
 
@@ -141,7 +141,7 @@ async function planRotation<Key extends SharedKeyAssets>(
     ...runs.oldData,
     ...runs.snapshot,
   ]);
-  const run = async (sequence: OperationSequence): Promise<void> => {
+  const run = async (sequence: RunSequence): Promise<void> => {
     nextSteps = await runRotation(sequence, cluster, runs, key);
   };
   return {
@@ -180,13 +180,13 @@ function rotationRuns<Key extends SharedKeyAssets>(
     oldData: rotation.replaceOldData ? [{ ...rotation.replaceOldData(key), nodes }] : [],
     whyOldKeyStays: async () =>
       await rotation.whyOldKeyStays?.(key, cluster.ports.clock.now()) ?? [],
-    snapshot: snapshots === undefined ? [] : [{ operation: "upload_snapshot", nodes }],
+    snapshot: snapshots === undefined ? [] : [{ script: "upload_snapshot", nodes }],
   };
 }
 
 /** Carries out what is left of a rotation, and returns what to tell the user. */
 async function runRotation(
-  sequence: OperationSequence,
+  sequence: RunSequence,
   cluster: LiveCluster,
   runs: RotationRuns,
   key: SharedKeyAssets,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { RotationState } from "../../assets/rotate_shared_keys.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
-import { OperationSequence } from "../sequence.ts";
+import { RunSequence } from "../sequence.ts";
 import { rotateSharedKey } from "./rotate_shared_key.ts";
 
 const states: readonly RotationState[] = ["accepted", "used", "only"];
@@ -14,13 +14,13 @@ class TestRotation {
   snapshotWorks = true;
   #state: RotationState | undefined;
 
-  /** @param failing the operation that fails, counted from 1 */
+  /** @param failing the script that fails, counted from 1 */
   async run(failing = 0, replacesOldData = true): Promise<readonly NodeOutcome[]> {
     let count = 0;
-    const sequence = new OperationSequence({
-      run: (node, operation) => {
+    const sequence = new RunSequence({
+      run: (node, script) => {
         const state = ++count === failing ? "failed" : "ok";
-        this.events.push(`${node} ${operation} ${this.#state}`);
+        this.events.push(`${node} ${script} ${this.#state}`);
         const empty = { step: undefined, message: undefined, log: undefined };
         return Promise.resolve({ node, state, changed: [], hints: [], lastLines: [], ...empty });
       },

@@ -12,7 +12,7 @@ import type { NodeOutcome, OnProgress } from "../../runs/run_events.ts";
 import type { ScriptRuns } from "../../runs/script_runs.ts";
 import { ask, type Operation, type Plan } from "../plan.ts";
 import { scriptsOf } from "../planned_scripts.ts";
-import type { OperationSequence } from "../sequence.ts";
+import type { RunSequence } from "../sequence.ts";
 import type { RotationPlan } from "./rotation_plan.ts";
 
 /** Replaces the cluster's SSH keys on all nodes, or on those that an earlier run did not finish. */
@@ -37,7 +37,7 @@ async function makePlan(cluster: LiveCluster): Promise<Plan> {
   const names = namesOf(withoutGone(cluster, selectNodes(spec, namesOf(started))));
   await refreshGreetings(cluster);
   const document = sshKeysPlan({ clusterName, action }, names, failures);
-  const run = async (sequence: OperationSequence): Promise<void> => {
+  const run = async (sequence: RunSequence): Promise<void> => {
     const all = action === "start" ? await keys.start() : started;
     // The key of a worker that is gone would keep this rotation open for ever.
     await keys.finish(all.filter(({ nodeName }) => !names.includes(nodeName)));

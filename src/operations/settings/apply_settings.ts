@@ -1,6 +1,6 @@
 import type { ClusterRecord } from "../../assets/cluster_record.ts";
 import type { ScriptInputs } from "../../runs/script_runs.ts";
-import { type OperationSequence, splitIntoBatches } from "../sequence.ts";
+import { type RunSequence, splitIntoBatches } from "../sequence.ts";
 
 export interface SettingsRollout {
   /** Names of all masters. They change one after another. */
@@ -36,7 +36,7 @@ export interface EncryptionStart {
 
 /** Gives all nodes the settings of the definition. */
 export async function applySettings(
-  sequence: OperationSequence,
+  sequence: RunSequence,
   rollout: SettingsRollout,
 ): Promise<void> {
   const { masters, workers, oldAddresses, changesKubelet, changesKubeProxy, encryption } = rollout;
@@ -72,7 +72,7 @@ export async function applySettings(
 
 /** The first node is watched for longer. It is a worker if there is one, because pods there feel a wrong setting. */
 async function changeKubelets(
-  sequence: OperationSequence,
+  sequence: RunSequence,
   { masters, workers, maxUnavailable, changesKubelet, firstKubelet }: SettingsRollout,
   inputs: ScriptInputs,
 ): Promise<void> {
@@ -97,7 +97,7 @@ async function changeKubelets(
 
 /** Now all masters can read encrypted Secrets, so they may write them. */
 async function encryptSecrets(
-  sequence: OperationSequence,
+  sequence: RunSequence,
   masters: readonly string[],
   { keyName, stage, advance }: EncryptionStart,
 ): Promise<void> {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { skippedOutcome } from "../../runs/node_outcome.ts";
 import type { ScriptInputs } from "../../runs/script_runs.ts";
-import { OperationSequence } from "../sequence.ts";
+import { RunSequence } from "../sequence.ts";
 import { applySettings, type EncryptionStart } from "./apply_settings.ts";
 
 /** Changes two masters and three workers. The run whose log line is `failing` fails. @returns what happened, in order */
@@ -13,8 +13,8 @@ async function play(
   changesKubelet = false,
 ): Promise<string[]> {
   const log: string[] = [];
-  const run = (node: string, operation: string, inputs: ScriptInputs = {}) => {
-    const text = `${node} ${operation}${inputs.first === "yes" ? " first" : ""}${
+  const run = (node: string, script: string, inputs: ScriptInputs = {}) => {
+    const text = `${node} ${script}${inputs.first === "yes" ? " first" : ""}${
       inputs.kubelet ? `, kubelet ${inputs.kubelet}` : ""
     }`;
     log.push(text);
@@ -22,7 +22,7 @@ async function play(
     return Promise.resolve({ ...skippedOutcome(node, ""), state });
   };
   const advance = (next: string) => Promise.resolve(void log.push(next));
-  await applySettings(new OperationSequence({ run }), {
+  await applySettings(new RunSequence({ run }), {
     masters: ["m0", "m1"],
     workers: ["w0", "w1", "w2"],
     maxUnavailable: 2,

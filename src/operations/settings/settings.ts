@@ -35,7 +35,7 @@ import { clusterSpec } from "../../spec/cluster_spec.ts";
 import { assetPaths, type ClusterSpec } from "../../spec/spec.ts";
 import type { Stage } from "../plan.ts";
 import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
-import type { OperationSequence } from "../sequence.ts";
+import type { RunSequence } from "../sequence.ts";
 import { scriptsIn } from "../stage_runs.ts";
 import { applySettings } from "./apply_settings.ts";
 import { assertNothingIsLost, settingsGuards, startsEncryption } from "./check_settings.ts";
@@ -90,7 +90,7 @@ export function settingsStage(cluster: LiveCluster, request: SettingsRequest): S
       hasWorkers ? ", then the kubelets" : ""
     }; a change that harms its first node is undone`,
     ...settingsGuards(cluster, request.inEffect, namesOf(nodes)),
-    repairs: affectedNodes(differences.filter(({ isOwn }) => isOwn)),
+    changes: affectedNodes(differences.filter(({ isOwn }) => isOwn)),
     details: describeSettings(spec, request),
     listsAll: true,
     spec: withOldNames(spec, oldAddresses(record, spec)),
@@ -124,8 +124,8 @@ function settingsScripts(
     "undo_settings",
   ]).concat(
     encrypts
-      ? scriptsIn([{ operation: "use_keys", nodes: masters }, {
-        operation: "rewrite_secrets",
+      ? scriptsIn([{ script: "use_keys", nodes: masters }, {
+        script: "rewrite_secrets",
         nodes: masters,
       }])
       : [],
@@ -183,7 +183,7 @@ function withOldNames(spec: ClusterSpec, addresses: readonly string[]): ClusterS
 }
 
 async function changeSettings(
-  sequence: OperationSequence,
+  sequence: RunSequence,
   { spec, assets, ports }: LiveCluster,
   { nodes, differences, maxUnavailable }: SettingsRequest,
 ): Promise<void> {

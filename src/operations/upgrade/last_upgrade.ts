@@ -11,7 +11,7 @@ import { required } from "../../cluster/required_facts.ts";
 import type { Versions } from "../../definition/cluster_definition.ts";
 import { compareVersions, minorVersion } from "../../definition/version.ts";
 import { saveSnapshot } from "../../snapshots/take_snapshot.ts";
-import { OperationSequence } from "../sequence.ts";
+import { RunSequence } from "../sequence.ts";
 import {
   type InstalledVersions,
   installedVersions,
@@ -73,7 +73,7 @@ export class UpgradeRecord {
   }
 
   /** The runs have ended, with or without success. */
-  async end({ failed, outcomes }: OperationSequence): Promise<void> {
+  async end({ failed, outcomes }: RunSequence): Promise<void> {
     const isNew = !isDeepStrictEqual(this.#earlier?.to, this.#next?.to);
     if (this.#begun === undefined || failed === undefined || !isNew) return;
     // A run that goes on without hakube may still change its node, and a node that does not answer may have changed.

@@ -7,14 +7,14 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import type { Work } from "../../cluster/rules/rule.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { saveSnapshot } from "../../snapshots/take_snapshot.ts";
-import type { OperationName } from "../../spec/scripts.ts";
+import type { ScriptName } from "../../spec/scripts.ts";
 import { linesIf } from "../../text.ts";
 import type { Stage } from "../plan.ts";
 import { renewAssets } from "../renew/renew.ts";
 import { controlsOf } from "../rollout/controls.ts";
 import type { Pace } from "../rollout/pace.ts";
-import { type Group, nodeByNode } from "../rollout/rollout.ts";
-import { anyMaster } from "../sequence.ts";
+import { nodeByNode, type RolloutRun } from "../rollout/rollout.ts";
+import { anyCoordinator } from "../sequence.ts";
 import type { Run } from "../stage_runs.ts";
 import { describeUpgrade, upgradeFields } from "./describe_upgrade.ts";
 import {
@@ -57,14 +57,14 @@ export function upgradeStage(cluster: LiveCluster, plan: UpgradePlan, scope: Upg
   const record = new UpgradeRecord(cluster, plan);
   const rollout = nodeByNode({
     // The masters serve a pack, so its images are near. A node can pull them only after it has changed to the new pack.
-    preparations: definition.pack ? [] : [{ operation: "pull_images", nodes: upgradedNodes(plan) }],
-    groups: upgradeGroups(plan, pace.drainSeconds, () => record.begin()),
+    preparations: definition.pack ? [] : [{ script: "pull_images", nodes: upgradedNodes(plan) }],
+    runs: upgradeRuns(plan, pace.drainSeconds, () => record.begin()),
     interrupted: [...drainedNodes(versions), ...interruptedMasters(versions, target)],
   }, controlsOf(cluster, pace));
   return {
     title: "upgrade, one node after another",
     alsoNeeds: [upgradeWork(cluster, scope)],
-    repairs: upgradedNodes(plan),
+    changes: upgradedNodes(plan),
     details: [...snapshotLine(snapshot), ...describeUpgrade(plan)],
     runs: {
       ...rollout,
@@ -99,7 +99,7 @@ export function etcdSettingsStage(
     alsoNeeds: [upgradeWork(cluster, scope)],
     details: [...snapshotLine(snapshot), ...describeUpgrade(plan)],
     runs: nodeByNode(
-      { groups: upgradeGroups(plan, pace.drainSeconds), interrupted },
+      { runs: upgradeRuns(plan, pace.drainSeconds), interrupted },
       controlsOf(cluster, pace),
     ),
     document: () => upgradeFields(cluster.spec.definition.clusterName, plan, snapshot, true),
@@ -129,8 +129,8 @@ export function openCheck(cluster: LiveCluster, pace: Pace): Stage[] {
     title: "check the applications",
     details: [`the check after ${checkedNode} has not passed yet, so it runs again`],
     runs: [{
-      operation: "check_applications",
-      nodes: [anyMaster],
+      script: "check_applications",
+      nodes: [anyCoordinator],
       parameters: { checkSeconds, moment: "after", checkedNode },
     }],
     after: () => recordProgress(cluster, { unchecked: undefined }),
@@ -163,19 +163,19 @@ function upgradeWork(cluster: LiveCluster, { observed, nodes, chosen }: UpgradeS
  * Upgrades etcd, then the masters one after another, and then the workers.
  * @param beforeRun is awaited each time that a node is about to start
  */
-export function upgradeGroups(
+export function upgradeRuns(
   { etcd, masters, workers }: UpgradePlan,
   drainSeconds: number,
   beforeRun?: () => Promise<void>,
-): Group[] {
-  const run = (operation: OperationName, changes: readonly PlannedChange[]): Run => ({
-    operation,
+): RolloutRun[] {
+  const run = (script: ScriptName, changes: readonly PlannedChange[]): Run => ({
+    script,
     nodes: changes.map(({ node }) => node),
     parameters: { drainSeconds },
     async inputs(name) {
       await beforeRun?.();
       return {
-        apply: operation === "upgrade_node" &&
+        apply: script === "upgrade_node" &&
           masters.some(({ node, apply }) => node === name && apply),
       };
     },

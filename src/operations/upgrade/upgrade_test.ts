@@ -4,9 +4,9 @@ import { skippedOutcome } from "../../runs/node_outcome.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
 import type { ScriptInputs } from "../../runs/script_runs.ts";
 import { nodeByNode } from "../rollout/rollout.ts";
-import { OperationSequence } from "../sequence.ts";
+import { RunSequence } from "../sequence.ts";
 import type { UpgradePlan } from "./plan_upgrade.ts";
-import { upgradeGroups } from "./upgrade_stage.ts";
+import { upgradeRuns } from "./upgrade_stage.ts";
 
 const change = (node: string) => ({ node, changes: [] });
 const plan: UpgradePlan = {
@@ -18,23 +18,23 @@ const plan: UpgradePlan = {
 /** Carries out the plan. The first run whose log line starts with `failing` fails. */
 async function play(failing?: string): Promise<{ log: string[]; outcomes: NodeOutcome[] }> {
   const log: string[] = [];
-  const run = (node: string, operation: string, inputs: ScriptInputs = {}) => {
-    const parts = [node, operation, inputs.nodes, inputs.apply === "yes" ? "apply" : undefined];
+  const run = (node: string, script: string, inputs: ScriptInputs = {}) => {
+    const parts = [node, script, inputs.nodes, inputs.apply === "yes" ? "apply" : undefined];
     const text = parts.filter((part) => part !== undefined).join(" ");
     log.push(text);
     const state = failing !== undefined && text.startsWith(failing)
       ? "failed" as const
       : "ok" as const;
-    return Promise.resolve({ ...skippedOutcome(node, ""), changed: [operation], state });
+    return Promise.resolve({ ...skippedOutcome(node, ""), changed: [script], state });
   };
-  const sequence = new OperationSequence({ run });
-  await nodeByNode({ groups: upgradeGroups(plan, 300), interrupted: [] }, plainControls).run(
+  const sequence = new RunSequence({ run });
+  await nodeByNode({ runs: upgradeRuns(plan, 300), interrupted: [] }, plainControls).run(
     sequence,
   );
   return { log, outcomes: sequence.outcomes };
 }
 
-Deno.test("upgradeGroups() follows the plan", async () => {
+Deno.test("upgradeRuns() follows the plan", async () => {
   const { log, outcomes } = await play();
   assert.deepEqual(log, [
     "m0 upgrade_etcd",
@@ -59,7 +59,7 @@ Deno.test("upgradeGroups() follows the plan", async () => {
   assert.deepEqual(outcomes[1]?.changed, ["upgrade_etcd", "upgrade_node"]);
 });
 
-Deno.test("upgradeGroups() starts nothing after a failure", async () => {
+Deno.test("upgradeRuns() starts nothing after a failure", async () => {
   const { log, outcomes } = await play("m1 upgrade_node");
   assert.equal(log.at(-1), "m1 upgrade_node");
   assert.deepEqual(outcomes.map(({ node, state }) => `${node} ${state}`), [
@@ -71,7 +71,7 @@ Deno.test("upgradeGroups() starts nothing after a failure", async () => {
   ]);
 });
 
-Deno.test("upgradeGroups() uncordons upgraded workers even if another one has failed", async () => {
+Deno.test("upgradeRuns() uncordons upgraded workers even if another one has failed", async () => {
   const { log, outcomes } = await play("w0 upgrade_node");
   assert.equal(log.at(-1), "m0 uncordon_nodes w1");
   assert.deepEqual(outcomes.slice(2).map(({ state }) => state), ["failed", "ok", "skipped"]);

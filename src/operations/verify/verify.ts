@@ -53,7 +53,7 @@ export function verify(onReport: (report: VerifyReport) => void): Operation {
         stages: [{
           title: "verify",
           details: [],
-          runs: [{ operation: "verify", nodes: [node], onMessage }],
+          runs: [{ script: "verify", nodes: [node], onMessage }],
           after: () => onReport(findings.report({ clusterName, masters: masters.length, node })),
         }],
         confirmation: { kind: "none" },

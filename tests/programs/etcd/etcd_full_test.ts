@@ -12,7 +12,7 @@ import {
   parseEtcdMembers,
 } from "../../../src/cluster/facts/etcd_members.ts";
 import { openStateSession } from "../../../src/cluster/facts/state_protocol.ts";
-import { operationRenderer } from "../../support/node/local_scripts.ts";
+import { runRenderer } from "../../support/node/local_scripts.ts";
 import { EtcdSite } from "../../support/kubernetes/etcd_site.ts";
 
 /** Fills the database of a real etcd until it refuses changes. */
@@ -49,7 +49,7 @@ async function fullSite(): Promise<EtcdSite> {
 async function emptyEtcd({ spec, member }: EtcdSite): Promise<void> {
   const [node] = spec.nodes;
   assert.ok(node);
-  const script = operationRenderer(spec, await readTemplates(denoFiles))("defrag_etcd", node);
+  const script = runRenderer(spec, await readTemplates(denoFiles))("defrag_etcd", node);
   await member.addFile("/run/defrag.sh", new TextEncoder().encode(script));
   const call = (name: string) => member.run("/bin/bash", "/run/defrag.sh", name);
   assert.match((await call("disarm_etcd")).stderr, /^etcd is still full/m);
@@ -79,7 +79,7 @@ Deno.test("a full etcd has quorum, gives snapshots, refuses changes with a reaso
   await t.step("changes to the masters name the reason", async () => {
     const [node] = site.spec.nodes;
     assert.ok(node);
-    const script = operationRenderer(site.spec, await readTemplates(denoFiles))(
+    const script = runRenderer(site.spec, await readTemplates(denoFiles))(
       "remove_member",
       node,
     );

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import type { ClusterSpec } from "../../../src/spec/spec.ts";
-import { operationRenderer } from "../../support/node/local_scripts.ts";
+import { runRenderer } from "../../support/node/local_scripts.ts";
 import { until } from "../../support/until.ts";
 import type { ProgramResult } from "../../support/run_program.ts";
 import { EtcdMember } from "../../support/kubernetes/etcd_member.ts";
@@ -91,7 +91,7 @@ Deno.test("scripts that ask several masters ignore a learner, which refuses requ
     const joining = stack.use(await EtcdMember.make(all, third.nodeName, assets, network));
     const node = all.nodes.find(({ node }) => node.nodeName === third.nodeName);
     assert.ok(node);
-    const script = operationRenderer(all, await readTemplates(denoFiles))("remove_member", node);
+    const script = runRenderer(all, await readTemplates(denoFiles))("remove_member", node);
     await joining.addFile("/run/script.sh", new TextEncoder().encode(script));
     const endpoints = [second, first].map(({ privateIP }) => `https://${privateIP}:2379`).join();
     for (const call of ["list_members", "with_etcd_lock"]) {
@@ -181,7 +181,7 @@ async function checkForgedName(
 ): Promise<void> {
   const [first, last, node] = [members[0], members.at(-1), spec.nodes[0]];
   assert.ok(first && last && node);
-  const script = operationRenderer(spec, await readTemplates(denoFiles))("remove_member", node);
+  const script = runRenderer(spec, await readTemplates(denoFiles))("remove_member", node);
   await first.addFile("/run/remove_member.sh", new TextEncoder().encode(script));
   const forged =
     `m2\\n7, started, m7, https://10.88.0.7:2380, x, false\\n"ID" : 7\\n"IsLearner" : false\\n7\\t-`;

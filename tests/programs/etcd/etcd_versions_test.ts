@@ -6,7 +6,7 @@ import { readTemplates } from "../../../src/assets/templates.ts";
 import { releases } from "../../../src/catalog/kubernetes.ts";
 import { parseEtcdMembers } from "../../../src/cluster/facts/etcd_members.ts";
 import { openStateSession } from "../../../src/cluster/facts/state_protocol.ts";
-import { operationRenderer } from "../../support/node/local_scripts.ts";
+import { runRenderer } from "../../support/node/local_scripts.ts";
 import { EtcdSite } from "../../support/kubernetes/etcd_site.ts";
 import { observeMembers } from "../../support/kubernetes/observe_members.ts";
 
@@ -26,7 +26,7 @@ for (const etcdVersion of new Set(releases.map(({ etcd }) => etcd))) {
     const observed = await observeMembers(spec, [member.connection()]);
     assert.equal(observed.masters.get("m0")?.etcdQuota, 2 ** 31);
 
-    const script = operationRenderer(spec, await readTemplates(denoFiles))(
+    const script = runRenderer(spec, await readTemplates(denoFiles))(
       "recover_check",
       nodeSpec,
     );

@@ -12,10 +12,10 @@ import {
 } from "../../../src/assets/rotate_shared_keys.ts";
 import {
   keepsOldAddress,
-  planRepairs,
-  prepareRepairs,
-} from "../../../src/operations/etcd/plan_repairs.ts";
-import { describeRepairs } from "../../../src/operations/etcd/restore_plan.ts";
+  planAfterRestore,
+  prepareAfterRestore,
+} from "../../../src/operations/etcd/plan_after_restore.ts";
+import { describeAfterRestore } from "../../../src/operations/etcd/restore_plan.ts";
 import { changeableAssets } from "../../../src/assets/change_assets.ts";
 import { checkAssets } from "../../../src/assets/check_assets.ts";
 import { replaceSettings } from "../../../src/assets/cluster_record.ts";
@@ -91,7 +91,7 @@ Deno.test("a snapshot is compared with the current keys and settings", async (t)
   ]]);
 
   await t.step("nothing differs at first", async () => {
-    assert.deepEqual((await planRepairs(file, await load(), ports))?.repairs, []);
+    assert.deepEqual((await planAfterRestore(file, await load(), ports))?.repairs, []);
     const keys = await readAcceptedKeys(options);
     const digests = keys.flatMap(({ kind, digests }) => digests.map((one) => `${kind}:${one}`));
     assert.deepEqual(reported.get("m0")?.trim().split(" ").sort(), digests.sort());
@@ -125,14 +125,14 @@ Deno.test("a snapshot is compared with the current keys and settings", async (t)
     const old = `${directory}/pki/kubernetes/encryption.key.old`;
     await Deno.writeTextFile(old, `${btoa("x".repeat(32))}\n${await Deno.readTextFile(old)}`);
     const cluster = await load();
-    const fit = await planRepairs(file, cluster, ports);
+    const fit = await planAfterRestore(file, cluster, ports);
     assert.ok(fit);
     assert.deepEqual(fit.repairs, ["secrets", "tokens", "ca"]);
     const assets = changeableAssets(spec, cluster.assets, ports);
-    await prepareRepairs(fit, { spec, assets, ports });
+    await prepareAfterRestore(fit, { spec, assets, ports });
     assert.deepEqual(assets.clusterRecord?.repairs, fit.repairs);
     assert.deepEqual((await encryption.keys()).map(({ name }) => name), ["key2", "key1"]);
-    assert.deepEqual((await planRepairs(file, await load(), ports))?.repairs, fit.repairs);
+    assert.deepEqual((await planAfterRestore(file, await load(), ports))?.repairs, fit.repairs);
     await encryption.dropOldKeys();
     assert.deepEqual((await encryption.keys()).map(({ name }) => name), ["key2"]);
   });
@@ -140,7 +140,7 @@ Deno.test("a snapshot is compared with the current keys and settings", async (t)
     const { definition } = spec;
     const kubeadm = { ...definition.kubeadm, kubeletConfiguration: { maxPods: 200 } };
     const changed = { ...await load(), spec: clusterSpec({ ...definition, kubeadm }) };
-    const fit = await planRepairs(file, changed, ports);
+    const fit = await planAfterRestore(file, changed, ports);
     assert.deepEqual(fit?.differences.settings, ["kubelet.maxPods"]);
     assert.ok(fit.leftToApply !== undefined && !fit.repairs.includes("settings"));
     assert.equal(keepsOldAddress(fit), false);
@@ -148,17 +148,20 @@ Deno.test("a snapshot is compared with the current keys and settings", async (t)
   await t.step("the plan warns if the old address of the API stays until apply", async () => {
     const masterLoadBalancerAddress = { host: "10.88.0.8", port: 6443 };
     const moved = clusterSpec({ ...spec.definition, masterLoadBalancerAddress });
-    const fit = await planRepairs(file, { ...await load(), spec: moved }, ports);
+    const fit = await planAfterRestore(file, { ...await load(), spec: moved }, ports);
     assert.equal(keepsOldAddress(fit), true);
     assert.match(
-      describeRepairs(fit).join("\n"),
+      describeAfterRestore(fit).join("\n"),
       /hakube apply\nUntil then, kube-proxy has the old/,
     );
   });
   await t.step("a key that is gone, or another one with its name, is refused", async () => {
     for (const text of ["", `key1 ${btoa("x".repeat(32))}\n`]) {
       await Deno.writeTextFile(`${directory}/pki/kubernetes/encryption.key.old`, text);
-      await assert.rejects(planRepairs(file, await load(), ports), /key that is missing: key1$/);
+      await assert.rejects(
+        planAfterRestore(file, await load(), ports),
+        /key that is missing: key1$/,
+      );
     }
   });
 });

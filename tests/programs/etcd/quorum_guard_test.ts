@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import { quorumViolation } from "../../../src/cluster/quorum.ts";
-import { operationRenderer } from "../../support/node/local_scripts.ts";
+import { runRenderer } from "../../support/node/local_scripts.ts";
 import { guardedMembers, guardTable } from "../../support/fakes/guard_table.ts";
 import { sampleSpec } from "../../support/rendered_samples.ts";
 import { runShellProgram } from "../../support/node/shell_program.ts";
@@ -11,7 +11,7 @@ Deno.test("has_quorum_after on a node decides like quorumViolation() in hakube",
   const spec = await sampleSpec("ha");
   const [first] = spec.nodes;
   assert.ok(first);
-  const script = operationRenderer(spec, await readTemplates(denoFiles))("remove_member", first);
+  const script = runRenderer(spec, await readTemplates(denoFiles))("remove_member", first);
   const path = await Deno.makeTempFile({ suffix: ".sh" });
   try {
     await Deno.writeTextFile(path, script);

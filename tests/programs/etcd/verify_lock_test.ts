@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
-import { operationRenderer } from "../../support/node/local_scripts.ts";
+import { runRenderer } from "../../support/node/local_scripts.ts";
 import { EtcdSite } from "../../support/kubernetes/etcd_site.ts";
 
 const bundle = "/run/hakube/bundle";
@@ -14,7 +14,7 @@ class VerifyScript {
   static async install(site: EtcdSite): Promise<VerifyScript> {
     const [master] = site.spec.nodes;
     assert.ok(master);
-    const text = operationRenderer(site.spec, await readTemplates(denoFiles))("verify", master);
+    const text = runRenderer(site.spec, await readTemplates(denoFiles))("verify", master);
     await site.member.addFile("/run/script.sh", new TextEncoder().encode(text));
     await site.member.shell("mkdir --parents /var/lib/hakube");
     return new VerifyScript(site);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
-import { operationRenderer } from "../../support/node/local_scripts.ts";
+import { runRenderer } from "../../support/node/local_scripts.ts";
 import { sampleSpec } from "../../support/rendered_samples.ts";
 import { keepingTemplates, makeNodeNamespace } from "../../support/node/node_namespace.ts";
 
@@ -43,7 +43,7 @@ async function cleanAfter(commands: string): Promise<string> {
   const spec = await sampleSpec("ha");
   const [master] = spec.nodes;
   assert.ok(master);
-  const script = operationRenderer(spec, await readTemplates(denoFiles))("clean", master);
+  const script = runRenderer(spec, await readTemplates(denoFiles))("clean", master);
   await using node = await makeNodeNamespace();
   await Deno.writeTextFile(`${node.directory}/run/script.sh`, script);
   const clean = `

@@ -9,8 +9,8 @@ const before =
   "condition,Ready pod,a/web,Running,True, pod,a/old,Failed,False,Evicted pod,a/job,Running,True,";
 
 /** Programs have run for long, and the node is in the state `/run/state`. A restart gives it `/run/after`. */
-async function watchedNode(operation: "apply_settings" | undefined, role: "master" | "worker") {
-  const node = await ScriptedNode.make(operation, role);
+async function watchedNode(script: "apply_settings" | undefined, role: "master" | "worker") {
+  const node = await ScriptedNode.make(script, role);
   await node.writeDecisions({ first: "yes", kubeProxy: "yes" });
   await node.write("/run/state", `${before} service`);
   await node.addProgram("pidof", "echo 1");

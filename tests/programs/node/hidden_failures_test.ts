@@ -109,8 +109,8 @@ Deno.test("a drill fails if it cannot find the API server that it has to stop", 
 
 Deno.test("stopping the control plane spares a user's container with the name of one of its programs", async () => {
   const stops = [["drill", "stop_all"], ["stop_control_plane", "kill_control_plane TERM"]] as const;
-  for (const [operation, stop] of stops) {
-    await using node = await ScriptedNode.make(operation);
+  for (const [script, stop] of stops) {
+    await using node = await ScriptedNode.make(script);
     await node.addProgram("systemctl", "");
     await node.addProgram(
       "ctr",

@@ -78,7 +78,7 @@ Deno.test("a script refuses another library, unless the user has allowed the edi
 
 Deno.test("an operation runs with the script of its node, and counts only the steps that it runs", async () => {
   const decisions = { node: "worker0", phase: "restart_kubelet" };
-  const code = await scriptsOf().operation("restart_kubelet", "worker0", {});
+  const code = await scriptsOf().script("restart_kubelet", "worker0", {});
   await using node = await nodeWith(code, decisions);
   const { stdout, stderr } = await call(node, "run");
   assert.match(
@@ -87,7 +87,7 @@ Deno.test("an operation runs with the script of its node, and counts only the st
     stderr,
   );
   for (const name of ["master0", "worker0"]) {
-    await using other = await nodeWith(await scriptsOf().operation("upgrade_node", name, {}));
+    await using other = await nodeWith(await scriptsOf().script("upgrade_node", name, {}));
     const steps = await call(other, "--operation upgrade_node");
     assert.equal(/^step +drain /m.test(steps.stdout), name === "master0", steps.stderr);
   }
@@ -106,7 +106,7 @@ Deno.test("a boot script runs no step if a secret is missing", async () => {
 
 Deno.test("an operation gets the values and files of another plan as data", async () => {
   const fewer = clusterSpec({ ...spec.definition, masters: spec.definition.masters.slice(1) });
-  const code = await scriptsOf().operation("load_balancer", "worker0", {}, fewer);
+  const code = await scriptsOf().script("load_balancer", "worker0", {}, fewer);
   assert.equal(code.script, (await scriptsOf().boot("worker0")).script);
   await using node = await nodeWith(code);
   await Deno.writeTextFile(`${node.directory}/usr/local/bin/systemctl`, "", { mode: 0o755 });

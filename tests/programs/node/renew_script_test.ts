@@ -9,7 +9,7 @@ import { readTemplates } from "../../../src/assets/templates.ts";
 import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
 import { nodePaths } from "../../../src/spec/node_paths.ts";
 import { getNodeSpec } from "../../../src/spec/spec.ts";
-import { operationRenderer } from "../../support/node/local_scripts.ts";
+import { runRenderer } from "../../support/node/local_scripts.ts";
 import { Rendering } from "../../support/in_process/rendering.ts";
 import { resolvedDefinition } from "../../support/samples/resolved_definition.ts";
 import { labProgram } from "../../support/lab_program.ts";
@@ -44,7 +44,7 @@ async function masterWithExpiredCertificates(): Promise<NodeNamespace> {
   const assets = join(node.directory, "assets");
   await Object.assign(new Rendering(denoFiles, assets), { clock: denoClock }).render();
   await installAssets(node);
-  const script = operationRenderer(spec, await readTemplates(denoFiles))(
+  const script = runRenderer(spec, await readTemplates(denoFiles))(
     "renew",
     getNodeSpec(spec, "m0"),
   );

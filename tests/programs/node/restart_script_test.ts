@@ -1,6 +1,6 @@
 // needs: node namespaces, systemctl
 import assert from "node:assert/strict";
-import type { OperationName } from "../../../src/spec/scripts.ts";
+import type { ScriptName } from "../../../src/spec/scripts.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 
 const manifest = "/etc/kubernetes/manifests/kube-scheduler.yaml";
@@ -100,8 +100,8 @@ Deno.test("after a power cut while the pod is removed, systemd puts its manifest
 });
 
 /** All programs have just started, but the controller manager is missing the first few times that it is looked for. */
-async function masterThatLostItsLease(operation: OperationName, misses: number) {
-  const master = await ScriptedNode.make(operation);
+async function masterThatLostItsLease(script: ScriptName, misses: number) {
+  const master = await ScriptedNode.make(script);
   const files = ["pki/sa.key", "pki/ca.crt", "controller-manager.conf", "scheduler.conf"];
   for (const file of files) await master.write(`/etc/kubernetes/${file}`, "");
   await master.node.shell("find /etc/kubernetes -type f -exec touch --date=@1000000 {} +");
@@ -114,27 +114,27 @@ async function masterThatLostItsLease(operation: OperationName, misses: number) 
 }
 
 for (
-  const [operation, probe] of [
+  const [script, probe] of [
     ["use_keys", "api_server_uses_keys() { true; }; control_plane_uses_keys"],
     ["renew", "control_plane_uses_new_files"],
   ] as const
 ) {
-  Deno.test(`${operation} waits for a controller manager that has just lost its lease`, async () => {
-    await using master = await masterThatLostItsLease(operation, 3);
+  Deno.test(`${script} waits for a controller manager that has just lost its lease`, async () => {
+    await using master = await masterThatLostItsLease(script, 3);
     const { code, stderr } = await master.call("eval", probe);
     assert.equal(code, 0, stderr);
     assert.match(stderr, /finished waiting for the kubelet to start kube-controller-manager again/);
   });
 
-  Deno.test(`${operation} fails if the controller manager does not return`, async () => {
-    await using master = await masterThatLostItsLease(operation, 1000);
+  Deno.test(`${script} fails if the controller manager does not return`, async () => {
+    await using master = await masterThatLostItsLease(script, 1000);
     const { code, stderr } = await master.call("eval", `has_passed() { true; }; ${probe}`);
     assert.equal(code, 1);
     assert.match(stderr, /kube-controller-manager is not running/);
   });
 
-  Deno.test(`${operation} does not wait for a controller manager that runs with its old files`, async () => {
-    await using master = await masterThatLostItsLease(operation, 0);
+  Deno.test(`${script} does not wait for a controller manager that runs with its old files`, async () => {
+    await using master = await masterThatLostItsLease(script, 0);
     await master.node.shell(
       "touch --date=tomorrow /etc/kubernetes/{pki/sa.key,controller-manager.conf}",
     );

@@ -12,8 +12,8 @@ const files = {
 };
 
 /** A node on which the login user has changed since the installation. */
-async function nodeWithKeys(operation: "ssh_key" | "clean"): Promise<ScriptedNode> {
-  const node = await ScriptedNode.make(operation);
+async function nodeWithKeys(script: "ssh_key" | "clean"): Promise<ScriptedNode> {
+  const node = await ScriptedNode.make(script);
   const users = "daemon:x:1:1::/var/lib/login:/bin/sh\nbin:x:2:2::/var/lib/former:/bin/sh\n";
   await node.addProgram(
     "getent",

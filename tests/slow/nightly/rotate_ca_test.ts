@@ -103,17 +103,17 @@ const systemPods = [
 
 /** The real API server keeps the old CAs for aggregated API servers, unless the operation removes them. */
 async function removeOldCAs(api: ApiSite, expectSuccess: (commands: string) => Promise<string>) {
-  const operation = "/run/remove_old_cas.sh";
-  const { code } = await api.shell(`bash ${operation} extension_servers_trust_new_cas`);
+  const script = "/run/remove_old_cas.sh";
+  const { code } = await api.shell(`bash ${script} extension_servers_trust_new_cas`);
   assert.equal(code, 1, "API servers have removed the old CAs themselves");
   const objects = { apiVersion: "v1", kind: "List", items: [flannelNamespace, ...systemPods] };
   await expectSuccess(
-    `bash ${operation} kubectl_admin create --filename=- <<<'${JSON.stringify(objects)}'`,
+    `bash ${script} kubectl_admin create --filename=- <<<'${JSON.stringify(objects)}'`,
   );
   const settings = { format: "2", runId: "r1", node: "m0", phase: "remove_old_cas" };
   const runJson = new TextEncoder().encode(JSON.stringify(settings, null, 2));
   await api.site.member.addFile("/run/hakube/bundle/run.json", runJson);
-  const output = await expectSuccess(`bash ${operation} run`);
+  const output = await expectSuccess(`bash ${script} run`);
   assert.deepEqual(output.match(/(?<="step":"\S+","number":\d,"of":4,"result":")\w+/g), [
     ...["changed", "changed", "ok", "changed"],
   ]);

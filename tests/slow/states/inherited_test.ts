@@ -188,7 +188,7 @@ const unit = (name: string, to: string): Damage => ({
 });
 
 /** A new kind of difference needs rows here, or the reason why it has none. */
-const rows: Readonly<Record<Difference["repair"], readonly Row[] | string>> = {
+const rows: Readonly<Record<Difference["fixedBy"], readonly Row[] | string>> = {
   "firewall": "only --open-firewall repairs it, which apply_everything_test.ts tries",
   "settings": [
     ["kept", /kubeProxy.metricsBindAddress in the ConfigMap kube-proxy has 0.0.0.0/, {

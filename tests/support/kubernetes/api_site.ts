@@ -7,9 +7,9 @@ import { denoRandom } from "../../../src/adapters/deno_random.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import type { ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
 import { bundleSecrets } from "../../../src/runs/bundle.ts";
-import type { OperationName } from "../../../src/spec/scripts.ts";
+import type { ScriptName } from "../../../src/spec/scripts.ts";
 import { getNodeSpec } from "../../../src/spec/spec.ts";
-import { bootRenderer, operationRenderer } from "../node/local_scripts.ts";
+import { bootRenderer, runRenderer } from "../node/local_scripts.ts";
 import { until } from "../until.ts";
 import type { ProgramResult } from "../run_program.ts";
 import { EtcdSite } from "./etcd_site.ts";
@@ -23,19 +23,19 @@ const manifests = "/etc/kubernetes/manifests";
 export class ApiSite implements AsyncDisposable {
   readonly #servers: Promise<unknown>[] = [];
 
-  private constructor(readonly site: EtcdSite, readonly operations: readonly OperationName[]) {}
+  private constructor(readonly site: EtcdSite, readonly scripts: readonly ScriptName[]) {}
 
-  /** @param operations whose functions `call` can run, in addition to those of the boot script */
-  static async start(...operations: readonly OperationName[]): Promise<ApiSite> {
-    return await ApiSite.startWith({}, ...operations);
+  /** @param scripts whose functions `call` can run, in addition to those of the boot script */
+  static async start(...scripts: readonly ScriptName[]): Promise<ApiSite> {
+    return await ApiSite.startWith({}, ...scripts);
   }
 
   /** Like {@link start}, with other keys in the definition. */
   static async startWith(
     change: Partial<ClusterDefinition>,
-    ...operations: readonly OperationName[]
+    ...scripts: readonly ScriptName[]
   ): Promise<ApiSite> {
-    const api = new ApiSite(await EtcdSite.start(change), operations);
+    const api = new ApiSite(await EtcdSite.start(change), scripts);
     try {
       await api.#prepare();
       await api.#serveAll();
@@ -58,7 +58,7 @@ export class ApiSite implements AsyncDisposable {
     };
   }
 
-  /** Calls a function of the master's boot script or of an operation. */
+  /** Calls a function of the master's boot script or of another script. */
   async call(script: string, words: string): Promise<ProgramResult> {
     return await this.shell(`bash /run/${script}.sh ${words}`);
   }
@@ -126,9 +126,9 @@ export class ApiSite implements AsyncDisposable {
     for (const { path, content } of master.files) await write(path, content);
     const templates = await readTemplates(denoFiles);
     await write("/run/master.sh", bootRenderer(spec, templates)(master, "ssh-ed25519 AAAA test"));
-    const render = operationRenderer(spec, templates);
-    for (const operation of this.operations) {
-      await write(`/run/${operation}.sh`, render(operation, master));
+    const render = runRenderer(spec, templates);
+    for (const script of this.scripts) {
+      await write(`/run/${script}.sh`, render(script, master));
     }
     await write("/run/hakube/bundle/run.json", JSON.stringify({ runId: "r1" }, null, 2));
     await write("/run/intruder.sh", intruder);

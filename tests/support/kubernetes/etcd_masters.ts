@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { denoClock } from "../../../src/adapters/deno_clock.ts";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
-import type { OperationName } from "../../../src/spec/scripts.ts";
+import type { ScriptName } from "../../../src/spec/scripts.ts";
 import type { ClusterSpec, NodeSpec } from "../../../src/spec/spec.ts";
-import { type OperationRenderer, operationRenderer } from "../node/local_scripts.ts";
+import { type RunRenderer, runRenderer } from "../node/local_scripts.ts";
 import { Rendering } from "../in_process/rendering.ts";
 import { outputOf, type ProgramResult } from "../run_program.ts";
 import { EtcdMember, startEtcd } from "./etcd_member.ts";
@@ -53,23 +53,23 @@ export class Master {
   constructor(
     readonly spec: NodeSpec,
     readonly member: EtcdMember,
-    readonly render: OperationRenderer,
+    readonly render: RunRenderer,
   ) {}
 
   get name(): string {
     return this.spec.node.nodeName;
   }
 
-  /** Calls a function of an operation's script. */
+  /** Calls a function of a script. */
   async call(
-    operation: OperationName,
+    script: ScriptName,
     name: string,
     inputs: Readonly<Record<string, string>> = {},
   ): Promise<ProgramResult> {
     const encoder = new TextEncoder();
     const settings = JSON.stringify({ node: this.name, runId: "r", ...inputs }, null, 2);
     await this.member.addFile("/run/hakube/bundle/run.json", encoder.encode(settings));
-    await this.member.addFile("/run/script.sh", encoder.encode(this.render(operation, this.spec)));
+    await this.member.addFile("/run/script.sh", encoder.encode(this.render(script, this.spec)));
     return await this.member.run("/bin/bash", "/run/script.sh", name);
   }
 
@@ -117,7 +117,7 @@ export class Masters implements AsyncDisposable {
     await Object.assign(new Rendering(denoFiles, expired), { clock: yearAgo }).render();
     await outputOf(["cp", "--recursive", expired, assets]);
     await renderValidNow(assets);
-    const render = operationRenderer(spec, await readTemplates(denoFiles));
+    const render = runRenderer(spec, await readTemplates(denoFiles));
     const nodes = spec.nodes.filter(({ node }) => node.role === "master");
     const network = stack.use(await makeNodeNetwork(nodes.map(({ node }) => node.privateIP)));
     const masters: Master[] = [];

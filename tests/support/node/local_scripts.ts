@@ -6,7 +6,7 @@ import { readLibrary } from "../../../src/assets/scripts/library.ts";
 import { shellFunctions } from "../../../src/assets/scripts/shell_functions.ts";
 import type { Templates } from "../../../src/assets/templates.ts";
 import { quoteForShell } from "../../../src/quote_for_shell.ts";
-import type { OperationName } from "../../../src/spec/scripts.ts";
+import type { ScriptName } from "../../../src/spec/scripts.ts";
 import type { ClusterSpec, NodeSpec } from "../../../src/spec/spec.ts";
 import { outputOf } from "../run_program.ts";
 
@@ -32,15 +32,15 @@ export function bootRenderer(
   return (node, key) => withLocalLibrary(renderer.bootScript(node, key));
 }
 
-export type OperationRenderer = (operation: OperationName, node: NodeSpec) => string;
+export type RunRenderer = (script: ScriptName, node: NodeSpec) => string;
 
 /** Renders scripts that behave as with `--operation`. */
-export function operationRenderer(spec: ClusterSpec, templates: Templates): OperationRenderer {
+export function runRenderer(spec: ClusterSpec, templates: Templates): RunRenderer {
   const renderer = scriptRenderer(spec, templates);
   const values = renderer.sharedFiles.get(operationValuesFile);
-  return (operation, node) =>
+  return (script, node) =>
     withLocalLibrary(renderer.bootScript(node, ""))
-      .replace(/main "\$@"\n$/, (end) => `${values}hakube_operation=${operation}\n${end}`);
+      .replace(/main "\$@"\n$/, (end) => `${values}hakube_operation=${script}\n${end}`);
 }
 
 /** Changes a text in a function of the library, for example to wait less. */
@@ -53,7 +53,7 @@ export async function withChange(
   const text = [script, ...(await readLibrary(denoFiles)).values()]
     .map((one) => shellFunctions(one).get(name)).find((one) => one?.includes(from));
   assert.ok(text, `${name} does not contain ${from}`);
-  // The function may belong to an operation, which must not be loaded after the change.
+  // The function may belong to another script, which must not be loaded after the change.
   const load = 'if [ -n "$hakube_operation" ]; then load_operation; fi\n';
   return script.replace(/main "\$@"\n$/, (end) => `${load}${text.replace(from, () => to)}${end}`);
 }

@@ -3,9 +3,9 @@ import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { readTemplates } from "../../../src/assets/templates.ts";
 import type { ClusterDefinition } from "../../../src/definition/cluster_definition.ts";
 import { clusterSpec } from "../../../src/spec/cluster_spec.ts";
-import type { OperationName } from "../../../src/spec/scripts.ts";
+import type { ScriptName } from "../../../src/spec/scripts.ts";
 import type { NodeSpec } from "../../../src/spec/spec.ts";
-import { bootRenderer, operationRenderer, withChange } from "./local_scripts.ts";
+import { bootRenderer, runRenderer, withChange } from "./local_scripts.ts";
 import { sampleSpec } from "../rendered_samples.ts";
 import type { ProgramResult } from "../run_program.ts";
 import { makeNodeNamespace, type NodeNamespace } from "./node_namespace.ts";
@@ -23,9 +23,9 @@ export const printMember = `print_member() { # NAME PEER-URL LEARNER
 export class ScriptedNode implements AsyncDisposable {
   private constructor(readonly spec: NodeSpec, readonly node: NodeNamespace) {}
 
-  /** @param operation the script to render; by default the boot script */
+  /** @param name of the script to render; by default the boot script */
   static async make(
-    operation?: OperationName,
+    name?: ScriptName,
     role: "master" | "worker" = "master",
     change?: (definition: ClusterDefinition) => ClusterDefinition,
   ): Promise<ScriptedNode> {
@@ -34,9 +34,9 @@ export class ScriptedNode implements AsyncDisposable {
     const nodeSpec = spec.nodes.find(({ node }) => node.role === role);
     assert.ok(nodeSpec);
     const templates = await readTemplates(denoFiles);
-    const text = operation === undefined
+    const text = name === undefined
       ? bootRenderer(spec, templates)(nodeSpec, "ssh-ed25519 AAAA test")
-      : operationRenderer(spec, templates)(operation, nodeSpec);
+      : runRenderer(spec, templates)(name, nodeSpec);
     const scriptedNode = new ScriptedNode(nodeSpec, await makeNodeNamespace());
     await scriptedNode.write(script, text);
     return scriptedNode;

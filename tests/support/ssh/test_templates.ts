@@ -20,7 +20,7 @@ nodes_are_allowed() { [ -e /run/allowed ]; }
 allow_nodes() { decision nodes >/run/allowed; }
 `;
 
-/** Also replaces the operation that runs before removed nodes join again. */
+/** Also replaces the script that runs before removed nodes join again. */
 export function withoutKubernetes(templates: Templates): Templates {
   const library = new Map([...templates.library, ["operations/allow_return.sh", allowReturn]]);
   return { ...templates, library };

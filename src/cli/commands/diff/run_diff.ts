@@ -147,9 +147,9 @@ async function compareWithNodes(
 }
 
 /** The scripts have their own diff, and most notes are about nothing that hakube would change. */
-function isListed({ rule, repair }: Difference): boolean {
+function isListed({ rule, fixedBy }: Difference): boolean {
   return [uncheckedRule, "firewall"].includes(rule) ||
-    repair !== "changed-script" && repair !== "none";
+    fixedBy !== "changed-script" && fixedBy !== "none";
 }
 
 /** The add-ons that `apply` would change, and the fields that someone has edited. It shows no values, because they can be secret. */
@@ -172,7 +172,7 @@ async function compareLiveAddons(
       rule: "addon-edited",
       message,
     })),
-  ].map((one) => ({ ...one, repair: "none" }));
+  ].map((one) => ({ ...one, fixedBy: "none" }));
 }
 
 /** Downloads the last script of a node only if its checksum differs, because most scripts are the same. */

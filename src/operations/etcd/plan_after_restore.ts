@@ -10,10 +10,10 @@ import {
 } from "../../snapshots/examine_snapshot.ts";
 import { AssetsError, PreconditionError } from "../../errors.ts";
 import type { EncryptionKey } from "../../spec/secret_documents.ts";
-import { neededRepairs } from "./repair_restored.ts";
+import { workAfterRestore } from "./after_restore.ts";
 
 /** How a restore makes a snapshot fit the cluster. */
-export interface RepairPlan {
+export interface AfterRestore {
   readonly differences: SnapshotDifferences;
   readonly repairs: readonly string[];
   /** The encryption keys that the masters need in addition to theirs. */
@@ -27,11 +27,11 @@ export interface RepairPlan {
  * @returns undefined if hakube cannot read it. Then etcd decides, because a restore must stay possible
  * @throws AssetsError if the API servers could not read its Secrets, PreconditionError if etcd would be full
  */
-export async function planRepairs(
+export async function planAfterRestore(
   file: string,
   cluster: Pick<LoadedCluster, "spec" | "assets">,
   ports: WorkContext["ports"],
-): Promise<RepairPlan | undefined> {
+): Promise<AfterRestore | undefined> {
   const examined = await examineSnapshot(file, cluster, ports);
   if (examined === undefined) return undefined;
   const { differences, contents } = examined;
@@ -49,22 +49,22 @@ export async function planRepairs(
   return {
     differences,
     oldKeys: [...used].filter(({ name }) => differences.oldKeys.includes(name)),
-    repairs: neededRepairs(needsApply ? { ...differences, settings: [] } : differences),
+    repairs: workAfterRestore(needsApply ? { ...differences, settings: [] } : differences),
     leftToApply: needsApply ? storedSettings(contents) : undefined,
   };
 }
 
 /** Whether kube-proxy gets an old address of the API back until `apply`. Then the pod network may be unable to start. */
 export function keepsOldAddress(
-  fit: Pick<RepairPlan, "differences" | "leftToApply"> | undefined,
+  fit: Pick<AfterRestore, "differences" | "leftToApply"> | undefined,
 ): boolean {
   return fit?.leftToApply !== undefined &&
     fit.differences.settings.includes("masterLoadBalancerAddress");
 }
 
 /** Changes the assets before anything stops: the masters get the old keys with them, and any command can finish. */
-export async function prepareRepairs(
-  { oldKeys, repairs, leftToApply }: RepairPlan,
+export async function prepareAfterRestore(
+  { oldKeys, repairs, leftToApply }: AfterRestore,
   { spec, assets, ports }: Pick<LiveCluster, "spec" | "assets" | "ports">,
 ): Promise<void> {
   const { directory, clusterRecord } = assets;

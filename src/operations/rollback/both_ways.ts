@@ -55,12 +55,12 @@ export interface Rollback extends ComparedCluster {
   readonly request: RollbackRequest;
   /** Those of the chosen nodes. */
   readonly versions: InstalledVersions;
-  readonly steps: RollbackPlan;
+  readonly toUndo: RollbackPlan;
 }
 
 /** Describes a rollback without a snapshot, as JSON. */
 export function rollbackFields(
-  { cluster, steps: { workers, masters, etcd } }: Rollback,
+  { cluster, toUndo: { workers, masters, etcd } }: Rollback,
 ): DocumentFields<typeof rollbackPlanDocument> {
   return {
     kind: "RollbackPlan",
@@ -84,7 +84,7 @@ export function rollbackRun(
   restores: boolean,
 ): Run {
   const { kubernetes, containerd } = targetVersions(spec.definition);
-  return { operation: "roll_back_node", nodes, parameters: { kubernetes, containerd, restores } };
+  return { script: "roll_back_node", nodes, parameters: { kubernetes, containerd, restores } };
 }
 
 /** Makes sure that these nodes have all that they need before anything stops. */
@@ -110,7 +110,7 @@ export async function planDownloads(
     title: "download the old packages and images",
     details: [],
     spec,
-    runs: [{ operation: "fetch_old_versions", nodes, parameters: { kubernetes, containerd } }],
+    runs: [{ script: "fetch_old_versions", nodes, parameters: { kubernetes, containerd } }],
   };
   return {
     stages: [...service.stages, stage],

@@ -1,8 +1,8 @@
 import { type Semaphore, semaphore } from "../../concurrency.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
-import type { OperationName } from "../../spec/scripts.ts";
+import type { ScriptName } from "../../spec/scripts.ts";
 import { type ScriptValues, toInputs } from "../planned_scripts.ts";
-import { OperationSequence } from "../sequence.ts";
+import { RunSequence } from "../sequence.ts";
 
 /** Each node of a run gets its own kubectl, which needs memory on the master. */
 const maxNodesPerRun = 10;
@@ -17,7 +17,7 @@ interface Waiting {
  * Lets masters drain and uncordon other nodes, and check the applications. A master does one run at a time, so the nodes
  * that wait for it share its next run. Failures go into the sequence.
  */
-export class HelpingMasters {
+export class Coordinators {
   readonly #busy = new Set<string>();
   readonly #anyWork: Semaphore;
   /** A drain or a check may wait for pods that need another node back. So one master stays free to uncordon it. */
@@ -26,7 +26,7 @@ export class HelpingMasters {
   readonly #toUncordon: Waiting[] = [];
   readonly #runs: Promise<void>[] = [];
 
-  constructor(readonly names: readonly string[], readonly sequence: OperationSequence) {
+  constructor(readonly names: readonly string[], readonly sequence: RunSequence) {
     this.#anyWork = semaphore(names.length);
     this.#longWork = semaphore(Math.max(1, names.length - 1));
   }
@@ -97,7 +97,7 @@ export class HelpingMasters {
   async #runFor(
     queue: Waiting[],
     master: string,
-    operation: OperationName,
+    script: ScriptName,
     values: ScriptValues = {},
   ): Promise<void> {
     const taken = queue.splice(0, maxNodesPerRun);
@@ -105,7 +105,7 @@ export class HelpingMasters {
     const inputs = toInputs({ nodes: taken.map(({ node }) => node).join(" "), ...values });
     let outcome: NodeOutcome | undefined;
     try {
-      outcome = await this.sequence.runs.run(master, operation, inputs, (message, index) => {
+      outcome = await this.sequence.runs.run(master, script, inputs, (message, index) => {
         // A master that is drained cannot start its own run before this one has ended.
         const waiting = taken[Number(index)];
         if (message === "drained" && waiting?.node !== master) waiting?.resolve(true);

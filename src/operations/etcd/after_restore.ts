@@ -6,11 +6,11 @@ import type { SnapshotDifferences } from "../../snapshots/compare_snapshot.ts";
 import { type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
 import type { Stage } from "../plan.ts";
 import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
-import type { OperationSequence } from "../sequence.ts";
+import type { RunSequence } from "../sequence.ts";
 import { movesPodRanges, podRangeNodes, podRangeRepair, restorePodRanges } from "./pod_ranges.ts";
 
 /** Names what has to be updated in restored data. The assets record this list until it is done. */
-export function neededRepairs(differences: SnapshotDifferences): string[] {
+export function workAfterRestore(differences: SnapshotDifferences): string[] {
   const needed = {
     settings: differences.settings.length > 0,
     secrets: differences.outdatedSecrets > 0 || differences.oldKeys.length > 0,
@@ -21,7 +21,7 @@ export function neededRepairs(differences: SnapshotDifferences): string[] {
   return Object.entries(needed).filter(([, isNeeded]) => isNeeded).map(([name]) => name);
 }
 
-export interface RepairOptions {
+export interface UpdateOptions {
   /** Names of all masters. */
   readonly masters: readonly string[];
   /** The encryption key that is in use. */
@@ -31,10 +31,10 @@ export interface RepairOptions {
 }
 
 /** Updates restored data in a cluster that runs again. Each step can be repeated. */
-export async function repairRestored(
-  sequence: OperationSequence,
+export async function updateRestored(
+  sequence: RunSequence,
   repairs: readonly string[],
-  { masters, keyName, dropOldKeys }: RepairOptions,
+  { masters, keyName, dropOldKeys }: UpdateOptions,
 ): Promise<void> {
   const [first = ""] = masters;
   // First, because Services and webhooks only work if kube-proxy knows the address of the API.
@@ -49,11 +49,11 @@ export async function repairRestored(
 }
 
 /** What {@link finishRestore} can run. @param repairs undefined: they are not known yet */
-export function repairScripts(
+export function afterRestoreScripts(
   definition: ClusterDefinition,
   repairs?: readonly string[],
 ): PlannedScript[] {
-  const has = (repair: string): boolean => repairs?.includes(repair) ?? true;
+  const has = (name: string): boolean => repairs?.includes(name) ?? true;
   return scriptsOf([
     has("settings") && "restore_settings",
     has("ca") && "remove_old_cas",
@@ -71,18 +71,18 @@ export const repairsMeaning =
   "After a restore to empty machines, also `pod-ranges`.";
 
 /**
- * Does the repairs that a restore has recorded in the assets, and moves pods into the restored ranges of their nodes.
+ * Does the work that a restore has recorded in the assets, and moves pods into the restored ranges of their nodes.
  * @param bare names of the masters without a control plane. `hakube install` gives them the current keys
  */
 export async function finishRestore(
-  sequence: OperationSequence,
+  sequence: RunSequence,
   cluster: LiveCluster,
   bare: readonly string[] = [],
 ): Promise<void> {
   const { spec, assets, ports } = cluster;
   const { directory, clusterRecord } = assets;
   const encryption = new EncryptionKeyAssets({ spec, directory, ports });
-  await repairRestored(sequence, clusterRecord?.repairs ?? [], {
+  await updateRestored(sequence, clusterRecord?.repairs ?? [], {
     masters: namesOf(spec.definition.masters).filter((name) => !bare.includes(name)),
     keyName: (await encryption.keys())[0]?.name ?? "",
     dropOldKeys: () => assets.change(() => encryption.dropOldKeys()),
@@ -91,7 +91,7 @@ export async function finishRestore(
   if (sequence.failed === undefined) await recordRepairs(ports, directory, []);
 }
 
-/** Leaves {@link finishRestore} to the command that creates the control plane, even if the data needs no repair. */
+/** Leaves {@link finishRestore} to the command that creates the control plane, even if the data needs no update. */
 export async function finishRestoreLater({ spec, assets, ports }: LiveCluster): Promise<void> {
   if (!movesPodRanges(spec.definition)) return;
   const repairs = new Set(assets.clusterRecord?.repairs).add(podRangeRepair);
@@ -100,15 +100,18 @@ export async function finishRestoreLater({ spec, assets, ports }: LiveCluster): 
 
 /**
  * Finishes an earlier restore. After a restore to empty machines, no API server was there yet.
- * @param options.onlyIfReady leaves the repairs for a later command unless all masters work
+ * @param options.onlyIfReady leaves this work for a later command unless all masters work
  * @returns no stage if nothing is left
  */
-export function repairStages(cluster: LiveCluster, options: { onlyIfReady: boolean }): Stage[] {
+export function afterRestoreStages(
+  cluster: LiveCluster,
+  options: { onlyIfReady: boolean },
+): Stage[] {
   const repairs = cluster.assets.clusterRecord?.repairs ?? [];
   const { definition } = cluster.spec;
   const masters = namesOf(definition.masters);
   const nodes = [...new Set([...masters, ...podRangeNodes(cluster)])];
-  const run = async (sequence: OperationSequence): Promise<void> => {
+  const run = async (sequence: RunSequence): Promise<void> => {
     if (options.onlyIfReady && (await findReadyMasters(cluster)).length < masters.length) {
       return cluster.say("the restore stays unfinished until all masters work");
     }
@@ -117,8 +120,8 @@ export function repairStages(cluster: LiveCluster, options: { onlyIfReady: boole
   return repairs.length === 0 ? [] : [{
     title: "finish the restore, and update in its data",
     rescue: "restored data is not healthy before this stage",
-    repairs: masters,
+    changes: masters,
     details: repairs,
-    runs: { nodes, scripts: repairScripts(definition, repairs), run },
+    runs: { nodes, scripts: afterRestoreScripts(definition, repairs), run },
   }];
 }
