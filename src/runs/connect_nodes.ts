@@ -228,7 +228,7 @@ export async function reconnect(
 
 function timeIsUp(node: string, seconds: number, last: ConnectionError): ConnectionError {
   const minutes = Math.round(seconds / 60);
-  const time = minutes > 0 ? `${minutes} min` : `${Math.round(seconds)} s`;
+  const time = minutes > 0 ? `${minutes} min` : `${Number(seconds.toFixed(3))} s`;
   return new ConnectionError(
     "lost",
     `could not reconnect to "${node}" for ${time}: ${last.message}`,

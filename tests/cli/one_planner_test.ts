@@ -84,6 +84,12 @@ Deno.test("upgrade does not pass over a node that has lost its machine", async (
   await run(cluster, "upgrade --role master");
 });
 
+Deno.test("upgrade makes no new keys for assets that are missing", async () => {
+  const cluster = await SimulatedCluster.install();
+  const output = await run(cluster, "upgrade --render --assets-dir /site/other", exitCodes.assets);
+  assert.doesNotMatch(output, /hakube render/);
+});
+
 Deno.test("upgrade checks the machines for the new version", async () => {
   const cluster = await SimulatedCluster.install(undefined, { kubernetesVersion: "1.34.3" });
   await cluster.edit({ kubernetesVersion: "1.35.5" });

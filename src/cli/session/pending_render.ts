@@ -45,8 +45,8 @@ export async function loadOrRender(
     const opened = await openAssets(path, { ...options, text }, context);
     if (options.edit === undefined) return opened;
   } catch (error) {
-    const { offersRender, runsBootScripts } = context.needs();
-    const isFirst = error instanceof NoAssetsError && runsBootScripts;
+    const { offersRender, runsBootScripts, worksWithoutCluster } = context.needs();
+    const isFirst = error instanceof NoAssetsError && runsBootScripts && worksWithoutCluster;
     if (isFirst) error.hints = ["for a new cluster, run: hakube render DEFINITION", ...error.hints];
     if (!offersRender || !(error instanceof OutdatedAssetsError || isFirst && options.render)) {
       throw error;

@@ -138,20 +138,19 @@ async function idlePlan(
 ): Promise<Plan> {
   const { spec: { definition }, assets, ports, runs } = cluster;
   const expire = await hasExpiringCertificates(cluster);
-  const concerns = namesOf(withoutGone(cluster, chosen));
+  const off = namesOf(withoutGone(cluster, chosen)).filter((name) => runs.failures.has(name));
   const isAll = remaining.length === 0;
-  const hasAnswered = !concerns.some((name) => runs.failures.has(name));
-  const nodes = hasAnswered ? `${isAll ? "all" : "these"} nodes` : "the nodes that answered";
   return {
     document: {
       ...upgradeFields(definition.clusterName, differences.upgrade, undefined, expire),
       ...!isAll && { remaining },
     },
-    heading: `${nodes} already have the versions in the definition`,
+    heading: `${isAll ? "all" : "these"} nodes already have the versions in the definition`,
     stages: openCheck(cluster, request),
     observed,
-    ifIdle: [{ kind: "compare", nodes: [] }],
-    concerns,
+    // A node that does not answer may have old versions.
+    ifIdle: [off.length > 0 ? { kind: "restart", nodes: off } : { kind: "compare", nodes: [] }],
+    concerns: off,
     hints: [
       ...remainingHint(remaining),
       ...linesIf(
@@ -164,7 +163,7 @@ async function idlePlan(
     ],
     confirmation,
     // The last upgrade may have ended without hakube, or with another copy of the assets.
-    ...isAll && hasAnswered &&
+    ...isAll && off.length === 0 &&
       { correctRecord: () => recordVersions(ports, assets.directory, definition) },
   };
 }
