@@ -19,6 +19,8 @@ export function cleanEnvironment(home: string): Record<string, string> {
     HOME: home,
     // Reuse the packages that Deno has already downloaded.
     DENO_DIR: Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno`,
+    // On a busy machine, this check loads the trusted CAs before hakube has said which ones it wants.
+    DENO_NO_UPDATE_CHECK: "1",
     PATH: Deno.env.get("PATH") ?? "",
   };
 }
