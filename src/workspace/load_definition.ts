@@ -21,11 +21,7 @@ import { knownNetworks } from "../spec/network/network_providers.ts";
 import { catalogForCopies, releaseCatalog, usesCopiedPackages } from "../spec/release_catalog.ts";
 import { definitionDirectory, definitionName, type ReadInput } from "./context.ts";
 import { decodeText } from "../formats/decode_text.ts";
-import {
-  type Fallback,
-  readFallbackFiles,
-  withoutMissingSettings,
-} from "./inputs/fallback_files.ts";
+import { readFallbackFiles, withoutMissingSettings } from "./inputs/fallback_files.ts";
 import { withPlaceholderChecksums } from "../definition/addons/unpinned.ts";
 import { type InputFile, inputFiles } from "./inputs/input_files.ts";
 import {
@@ -58,7 +54,8 @@ export interface DefinitionOptions {
   readonly allowsUnpinned?: boolean;
   /** They have the default versions. Without them, these are the defaults for a new cluster. */
   readonly assets?: ExistingAssets | undefined;
-  readonly fallback?: Fallback | undefined;
+  /** An assets directory, whose copies stand in for the user's files. */
+  readonly copiesIn?: string | undefined;
 }
 
 /** The text of a definition, and where it comes from. */
@@ -113,7 +110,7 @@ export async function checkDefinitionText(
   const written = parseDefinition(text, file);
   const parsed = options.allowsUnpinned ? withPlaceholderChecksums(written) : written;
   const references = fileReferences(parsed.value);
-  const copiesIn = options.fallback?.assetsDir;
+  const { copiesIn } = options;
   const manifest = copiesIn ? await readManifest(files, copiesIn) : undefined;
   const copies = copiesIn ? await readFallbackFiles(parsed, manifest, copiesIn, files) : undefined;
   const named = await readNamedFiles(references, directory, files, copies);

@@ -4,7 +4,7 @@
  */
 
 import { type ChangeableAssets, changeableAssets } from "../assets/change_assets.ts";
-import { checkAssets, OutdatedAssetsError } from "../assets/check_assets.ts";
+import { checkAssets } from "../assets/check_assets.ts";
 import { repairRotations } from "../assets/repair_rotations.ts";
 import { AssetsError, DefinitionError, HakubeError } from "../errors.ts";
 import type { Finding } from "../finding.ts";
@@ -14,7 +14,6 @@ import type { ClusterSpec } from "../spec/spec.ts";
 import type { WorkspaceContext } from "./context.ts";
 import { findForgedScripts } from "./forged_scripts.ts";
 import { findOutsideFiles, findUnapproved } from "./inputs/approved_files.ts";
-import { type Fallback, fallbacks } from "./inputs/fallback_files.ts";
 import { guardInputs } from "./inputs/guard_inputs.ts";
 import type { RenderTarget } from "./inputs/input_files.ts";
 import {
@@ -62,8 +61,8 @@ export async function openWorkspace(
     await readDefinitionText(path, context.ports.files, context.readInput);
   const [own = "", theirs] = needs.survivesConflicts ? conflictSides(written.text) : [written.text];
   const text = { ...written, text: own };
-  const open = (fallback?: Fallback): Promise<Workspace> =>
-    openWith(path, needs, { ...options, text, fallback }, context);
+  const open = (copiesIn?: string): Promise<Workspace> =>
+    openWith(path, needs, { ...options, text, copiesIn }, context);
   const workspace =
     await (needs.inputs === "unused" ? withFallback(options.assetsDir, open) : open());
   const findings = [
@@ -94,11 +93,11 @@ async function openWith(
   needs: Needs,
   options: WorkspaceOptions & {
     readonly text: DefinitionText;
-    readonly fallback: Fallback | undefined;
+    readonly copiesIn: string | undefined;
   },
   context: WorkspaceContext,
 ): Promise<Workspace> {
-  const { assetsDir, allowTwoMasters = false, fallback } = options;
+  const { assetsDir, allowTwoMasters = false, copiesIn } = options;
   const { versions, changesSettings = false } = needs;
   const assets = versions && !options.overwriteSecrets
     ? { directory: assetsDir, rendersAgain: versions === "next" }
@@ -108,7 +107,7 @@ async function openWith(
     changesSettings,
     writesPack: needs.writesPack,
     assets,
-    fallback,
+    copiesIn,
   });
   let spec: ClusterSpec | undefined;
   const specOnce = (): ClusterSpec => spec ??= clusterSpec(loaded.definition);
@@ -139,19 +138,16 @@ async function loadAssets(
 /** Opens with the user's files. If that fails, it tries their copies in the assets, and warns if these work. */
 async function withFallback(
   assetsDir: string,
-  open: (fallback?: Fallback) => Promise<Workspace>,
+  open: (copiesIn?: string) => Promise<Workspace>,
 ): Promise<Workspace> {
   try {
     return await open();
   } catch (error) {
     if (!(error instanceof DefinitionError || error instanceof AssetsError)) throw error;
-    for (const fallback of fallbacks(assetsDir)) {
-      const opened = await open(fallback).catch(asRefusal);
-      if (opened instanceof OutdatedAssetsError) continue;
-      if (opened instanceof HakubeError) break;
-      return { ...opened, findings: [{ message: fallbackWarning(error), isMinor: true }] };
-    }
-    throw error;
+    const opened = await open(assetsDir).catch((second: unknown) => {
+      throw second instanceof HakubeError ? error : second;
+    });
+    return { ...opened, findings: [{ message: fallbackWarning(error), isMinor: true }] };
   }
 }
 
@@ -163,9 +159,4 @@ function fallbackWarning(error: DefinitionError | AssetsError): string {
     ? ["a file that the definition names has changed since the last render", "diff"]
     : [`the file in line ${line} of the definition is missing or broken`, "validate"];
   return `${state}, but this command does not need it; to see more: hakube ${command}`;
-}
-
-function asRefusal(error: unknown): HakubeError {
-  if (error instanceof HakubeError) return error;
-  throw error;
 }

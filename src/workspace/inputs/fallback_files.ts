@@ -10,16 +10,6 @@ import { recoverInputs } from "../../earlier/inputs.ts";
 import type { Files } from "../../ports.ts";
 import type { NamedFiles } from "./named_files.ts";
 
-/** Takes the hooks and add-ons of a definition from the assets, instead of from the user's files. */
-export interface Fallback {
-  readonly assetsDir: string;
-}
-
-/** The ways to read the copies. */
-export function fallbacks(assetsDir: string): Fallback[] {
-  return [{ assetsDir }];
-}
-
 /** These stand for files that were never rendered. They pass the checks, and no node ever gets them. */
 const unknownHook = "false\n";
 const unknownManifest = "kind: Unknown\n";

@@ -137,8 +137,7 @@ async function renderedSite(): Promise<ProgramFiles> {
 }
 
 async function assertCopiesFit(files: ProgramFiles): Promise<void> {
-  const fallback = { assetsDir: "/site/assets" };
-  const definition = await load(files, files.text(definitionPath), { fallback });
+  const definition = await load(files, files.text(definitionPath), { copiesIn: "/site/assets" });
   const manifest = await readManifest(files, "/site/assets");
   assert.equal(definitionDigest(definition), manifest?.definitionSha256);
 }
