@@ -9,9 +9,6 @@ const homes = [
   "src/earlier/",
   "src/version.ts",
   // These have yet to lose their numbers. Add no file.
-  "src/assets/sealed/local_secrets.ts",
-  "src/assets/sealed/sealed_paths.ts",
-  "src/assets/sealed/secrets_version.ts",
   "src/cluster/compare/compare_node.ts",
   "src/cluster/compare/correct_record.ts",
   "src/operations/reboot.ts",

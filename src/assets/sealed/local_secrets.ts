@@ -70,7 +70,7 @@ export class LocalSecrets {
     await this.files.remove(join(this.directory, sealedPaths.seenBefore));
   }
 
-  /** Whether hakube 0.3.0 was the last to decrypt. */
+  /** Whether an earlier release was the last to decrypt. */
   async hasEarlierSeen(): Promise<boolean> {
     return await this.files.stat(join(this.directory, sealedPaths.seenBefore)) !== undefined;
   }

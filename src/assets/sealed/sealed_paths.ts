@@ -7,7 +7,7 @@ export const sealedPaths = {
   attributes: ".gitattributes",
   /** The version that this computer has last read or written. */
   seen: localPaths.secrets,
-  /** Where hakube 0.3.0 has kept it. Only a tracked file protects it there. */
+  /** Where an earlier release has kept it. Only a tracked file protects it there. */
   seenBefore: ".secrets-seen.json",
   /** It exists from when a clone gets its keys until its first render. */
   received: ".secrets-received",

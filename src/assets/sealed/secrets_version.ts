@@ -11,7 +11,7 @@ export const versionSchema = z.object({
   history: z.array(z.string()),
   /** The public keys that a person has approved. */
   recipients: z.array(z.string()),
-  /** That of the manifest. Absent if hakube 0.3.0 has made the version. */
+  /** That of the manifest. Absent if an earlier release has made the version. */
   clusterId: z.string().optional(),
   /** By path: the content in base64, and the ID of the version that brought it. */
   files: z.record(z.string(), z.object({ content: z.string(), since: z.string() })),
