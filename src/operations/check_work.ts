@@ -45,7 +45,7 @@ async function explain(error: unknown, cluster: LiveCluster): Promise<never> {
     [error, error.cause].some((one) => one instanceof UnreadableError)
   ) {
     const work: Work = { kind: "compare", nodes: [] };
-    const causes = obstaclesOf(work, await observeFor([work], cluster), cluster).filter(({ id }) =>
+    const causes = blockingFor(work, await observeFor([work], cluster), cluster).filter(({ id }) =>
       id !== "unreadable"
     );
     error.hints = [...causes.map(describeFinding), ...error.hints];
@@ -72,12 +72,12 @@ async function assertPlanIsAllowed(
       if (!isForeseeable && !hasLastingRules(work.kind)) continue;
       seen = await observeFor([work], cluster, seen);
       const rest = { ...work, nodes: work.nodes.filter((name) => !changed.has(name)) };
-      const lasting = obstaclesOf(work, seen, cluster).filter(({ isLasting }) => isLasting);
+      const lasting = blockingFor(work, seen, cluster).filter(({ isLasting }) => isLasting);
       const others = isForeseeable
-        ? obstaclesOf(rest, seen, cluster).filter(({ isLasting }) => !isLasting)
+        ? blockingFor(rest, seen, cluster).filter(({ isLasting }) => !isLasting)
         : [];
-      const obstacles = [...lasting, ...others];
-      refuse(work, obstacles, seen, cluster);
+      const findings = [...lasting, ...others];
+      refuse(work, findings, seen, cluster);
     }
     changed = changed.union(new Set(changes));
   }
@@ -97,12 +97,12 @@ export async function waitUntilAllowed(
   const end = clock.monotonicSeconds() + seconds;
   let seen = await observeFor(all, cluster, observed);
   for (let pause = 1; clock.monotonicSeconds() < end; pause *= 1.5) {
-    const obstacles = all.flatMap((one) => obstaclesOf(one, seen, cluster));
-    if (obstacles.length === 0 || obstacles.some(({ isLasting }) => isLasting)) break;
+    const findings = all.flatMap((one) => blockingFor(one, seen, cluster));
+    if (findings.length === 0 || findings.some(({ isLasting }) => isLasting)) break;
     await clock.sleep(pause, stop);
     seen = await observeFor(all, cluster);
   }
-  for (const one of all) refuse(one, obstaclesOf(one, seen, cluster), seen, cluster);
+  for (const one of all) refuse(one, blockingFor(one, seen, cluster), seen, cluster);
   return seen;
 }
 
@@ -120,17 +120,17 @@ async function observeFor(
   return { ...known, ...added, failures: new Map([...known.failures, ...added.failures]) };
 }
 
-function obstaclesOf(work: Work, seen: Observation, { spec, ports }: LiveCluster): RuleFinding[] {
+function blockingFor(work: Work, seen: Observation, { spec, ports }: LiveCluster): RuleFinding[] {
   return findBlocking(seen, { spec, now: ports.clock.now() }, work);
 }
 
 /** @throws if anything speaks against the work */
 function refuse(
   work: Work,
-  obstacles: readonly RuleFinding[],
+  findings: readonly RuleFinding[],
   seen: Observation,
   { spec }: LiveCluster,
 ): void {
-  const refusal = refusalOf(work, obstacles, seen, spec.definition.clusterName);
+  const refusal = refusalOf(work, findings, seen, spec.definition.clusterName);
   if (refusal !== undefined) throw refusal;
 }

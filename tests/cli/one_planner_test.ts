@@ -90,6 +90,18 @@ Deno.test("upgrade makes no new keys for assets that are missing", async () => {
   assert.doesNotMatch(output, /hakube render/);
 });
 
+Deno.test("a broken worker that keeps its version does not fail the rollback of the masters", async () => {
+  const cluster = await SimulatedCluster.install();
+  const installed = cluster.plan;
+  await cluster.edit({ kubernetesVersion: "1.36.3" });
+  await run(cluster, "upgrade --role master");
+  Object.assign(cluster.nodes.get("w0") ?? {}, { script: "# another one" });
+  damage(cluster, installed, state("a worker is not Ready"));
+  const plan = await run(cluster, "rollback --dry-run");
+  assert.match(plan, /m0 \(.*m0.sh/);
+  assert.doesNotMatch(plan, /w0 \(.*w0.sh/);
+});
+
 Deno.test("upgrade checks the machines for the new version", async () => {
   const cluster = await SimulatedCluster.install(undefined, { kubernetesVersion: "1.34.3" });
   await cluster.edit({ kubernetesVersion: "1.35.5" });

@@ -13,17 +13,12 @@ import {
   blameUnreachable,
 } from "../../cluster/preconditions.ts";
 import { unlessDown } from "../../cluster/required_facts.ts";
-import type { Work } from "../../cluster/rules/rule.ts";
-import { findBlocking } from "../../cluster/rules/rules.ts";
 import { allNodes, namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { compareVersions, minorVersion } from "../../definition/version.ts";
-import { hasUnknownSettings } from "../../earlier/clusters.ts";
 import { AssetsError, PreconditionError, UsageError } from "../../errors.ts";
 import { getRelease } from "../../spec/release_catalog.ts";
 import { linesIf, listNames } from "../../text.ts";
-import { bootScriptStage } from "../install/boot_script_stage.ts";
-import { nodesWithOtherScript } from "../install/boot_script_work.ts";
-import { ask, type Operation, type Plan, type Stage } from "../plan.ts";
+import { ask, type Operation, type Plan } from "../plan.ts";
 import { candidates, chosenNodes, isPartial } from "../rollout/choose_nodes.ts";
 import {
   type InstalledVersions,
@@ -31,10 +26,10 @@ import {
   newerVersions,
   targetVersions,
 } from "../upgrade/installed_versions.ts";
-import { changedNodes, planUpgrade } from "../upgrade/plan_upgrade.ts";
 import { type Rollback, rollbackFields, type RollbackRequest } from "./both_ways.ts";
 import { isRestoring } from "./find_snapshot.ts";
 import { rollBackInPlace } from "./in_place.ts";
+import { oldScriptStages } from "./old_scripts.ts";
 import { planRollback, returningNodes } from "./plan_rollback.ts";
 import { rollBackWithSnapshot } from "./with_snapshot.ts";
 
@@ -68,12 +63,10 @@ async function makePlan(current: LiveCluster, request: RollbackRequest): Promise
   const plan = hasNoNodes && (isPartial(request) || isDeepStrictEqual(last?.from, last?.to))
     ? idlePlan(rollback)
     : await (restores ? rollBackWithSnapshot : rollBackInPlace)(rollback);
+  const scripts = plan.stages.length === 0 ? [] : await oldScriptStages(rollback);
   return {
     ...plan,
-    stages: [
-      ...plan.stages,
-      ...plan.stages.length === 0 ? [] : await bootScriptStages(rollback),
-    ],
+    stages: [...plan.stages, ...scripts],
     // The API says that their kubelets are old, but not which containerd they have.
     concerns: rollback.versions.nodes.map(({ node }) => node.nodeName),
     notes: [
@@ -90,35 +83,6 @@ async function makePlan(current: LiveCluster, request: RollbackRequest): Promise
       ]),
     ],
   };
-}
-
-/** The boot scripts have the versions too. Until they have run, `status` does not compare the files of the nodes. */
-async function bootScriptStages(
-  { cluster, request, observed, versions, toUndo }: Rollback,
-): Promise<Stage[]> {
-  const { spec, assets, ports } = cluster;
-  if (isPartial(request) || hasUnknownSettings(assets.clusterRecord)) return [];
-  const changed = (await nodesWithOtherScript(cluster, allNodes(spec.definition))).map(({ node }) =>
-    node
-  );
-  // A node that cannot run its script must not block the way back.
-  const work: Work = { kind: "boot-script", nodes: namesOf(changed) };
-  const blocked = findBlocking(observed, { spec, now: ports.clock.now() }, work).map(({ node }) =>
-    node
-  );
-  const nodes = changed.filter(({ nodeName }) => !blocked.includes(nodeName));
-  if (nodes.length === 0) return [];
-  // A node that has had no turn in the upgrade may be older than the versions to which the others return.
-  const returning = [...returningNodes(toUndo), ...toUndo.etcd.map(({ node }) => node)];
-  const postponed = changedNodes(planUpgrade(versions, targetVersions(spec.definition), 1))
-    .filter((name) => !returning.includes(name));
-  return [
-    await bootScriptStage(cluster, nodes, {
-      title: "run the changed boot script",
-      postponed,
-      retry: "hakube apply DEFINITION",
-    }),
-  ];
 }
 
 function idlePlan(rollback: Rollback): Plan {

@@ -111,7 +111,8 @@ function isNeeded(
   spec: ClusterSpec,
 ): boolean {
   if (kind === "settings") return needsSettings(found.upgrade, settings, spec);
-  if (kind === "renew" || kind === "update" || kind === "dns") return changesVersions(found);
+  // The boot scripts give keepalived the masters of the definition, so former ones must give up the virtual IP.
+  if (["release-address", "renew", "update", "dns"].includes(kind)) return changesVersions(found);
   return kind === "pack" || kind === "start" || kind === "etcd-settings" || kind === "upgrade";
 }
 
