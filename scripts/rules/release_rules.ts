@@ -5,14 +5,7 @@ import { isTest, type SourceFile } from "../source_file.ts";
 const releasesPage = "docs/updating.md";
 
 /** The places that may name a release. */
-const homes = [
-  "src/earlier/",
-  "src/version.ts",
-  // These have yet to lose their numbers. Add no file.
-  "src/cluster/compare/compare_node.ts",
-  "src/cluster/compare/correct_record.ts",
-  "src/operations/reboot.ts",
-];
+const homes = ["src/earlier/", "src/version.ts"];
 
 /** Checks that the program has the version or the commit of a release, or asks for it, only in `src/earlier/`. */
 export function releaseFindings(files: readonly SourceFile[]): Finding[] {

@@ -178,7 +178,7 @@ export function planReboot(
   { maxUnavailable, names, role, selector, ifNeeded, command = "" }: RebootRequest,
   now: Date,
 ): RebootPlan {
-  // The marks of hakube 0.3.0 have a hash of only the first two values.
+  // The marks of an earlier release have a hash of only the first two values.
   const conditions = role || selector || ifNeeded ? [role, selector, ifNeeded] : [];
   const hash = sha256(JSON.stringify([names, command, ...conditions])).slice(0, 12);
   const seconds = Math.floor(now.getTime() / 1000);

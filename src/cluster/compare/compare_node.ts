@@ -1,5 +1,6 @@
 import type { UnverifiedAssets } from "../../assets/check_assets.ts";
 import { sha256 } from "../../assets/digest.ts";
+import { setBack, wasSetBack } from "../../earlier/cluster/set_back.ts";
 import type { UserSecrets } from "../../runs/bundle.ts";
 import { nodePaths } from "../../spec/node_paths.ts";
 import { type ClusterSpec, type NodeSpec, scriptPath } from "../../spec/spec.ts";
@@ -61,18 +62,4 @@ function damagedKey(path: string): Difference {
     ? "is damaged"
     : "is missing, or does not belong to its certificate";
   return { rule: "file", message: `${path} ${problem}`, fixedBy: "boot-script" };
-}
-
-const setBack: Difference = {
-  rule: "older-hakube",
-  message:
-    "hakube 0.1.0 has run an old boot script after the update; replace that hakube and its assets",
-  fixedBy: "changed-script",
-  isNote: true,
-};
-
-/** hakube 0.1.0 cannot see that a newer one has updated a node. It replaces the script, but not the version next to it. */
-function wasSetBack({ files }: NodeInEffect): boolean {
-  const [script, version] = [files.get(nodePaths.lastScript), files.get(nodePaths.lastVersion)];
-  return script !== undefined && version !== undefined && script.writtenAt > version.writtenAt + 30;
 }

@@ -54,7 +54,7 @@ export function correctedSettings(
   );
   const found = {
     ...withFlagsOf(hasPatches(spec) ? [configuredFlags(cluster)] : masters, assumed),
-    // In hakube 0.1.0, an empty `extraArgs` removed the flag for the keys.
+    // In the first release, an empty `extraArgs` removed the flag for the keys.
     ...(lacksKeys(masters) && { encryptionAtRest: false }),
   };
   if (isComplete(record) && isDeepStrictEqual(found, assumed)) return undefined;
