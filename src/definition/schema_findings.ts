@@ -213,7 +213,9 @@ function quotesHint(path: JsonPath, expected: string, input: unknown): string | 
   }
   const isPlain = typeof input === "number" || typeof input === "boolean";
   if (!isPlain || expected !== typeNames["string"]) return undefined;
-  if (path[0] === "etcd" && accepts(path, `${input}ms`)) return `add the unit: ${input}ms`;
+  if (path[0] === "etcd" && /^\d+$/.test(`${input}`) && accepts(path, `${input}ms`)) {
+    return `add the unit: ${input}ms`;
+  }
   // In YAML, 1.36 is a number.
   if (/[vV]ersion$/.test(String(path.at(-1)))) return "write all three parts of the version";
   if (path.at(-1) === "mode" && typeof input === "number") {

@@ -389,7 +389,7 @@ export const textFormats = {
     pattern: /^(?=.{1,64}$)[A-Za-z0-9](?:[A-Za-z0-9 ._:-]*[A-Za-z0-9])?$/,
     expected: "a common name (at most 64 letters, digits, spaces and . _ : -)",
   },
-  "duration": { pattern: durationPattern, expected: 'a duration such as "90s", "1h30m" or "30d"' },
+  "duration": { pattern: durationPattern, expected: "a duration in d, h, m, s and ms" },
   "ssh-user": {
     pattern: new RegExp(`^${sshUser}$`),
     expected: "a user name",
