@@ -29,16 +29,23 @@ export function noRecordError({ clusterName }: ClusterDefinition): PreconditionE
  * Stops a command if there is certainly no cluster: the assets record none, every master has answered, and no node has a
  * trace of one.
  * @param nodes those that have answered, by name
+ * @returns a warning if only masters that have not answered could have a cluster
  * @throws NoClusterError
  */
 export function assertClusterExists(
   { clusterName, masters }: ClusterDefinition,
   record: ClusterRecord | undefined,
   nodes: ReadonlyMap<string, { readonly greeting: NodeGreeting }>,
-): void {
-  const names = namesOf(masters);
-  if (record !== undefined || !names.every((name) => nodes.has(name))) return;
-  if (nodes.values().some(({ greeting }) => hasTraceOfCluster(greeting))) return;
+): string | undefined {
+  const names = namesOf(masters).filter((name) => nodes.has(name));
+  if (record !== undefined || names.length === 0) return undefined;
+  if (nodes.values().some(({ greeting }) => hasTraceOfCluster(greeting))) return undefined;
+  if (names.length < masters.length) {
+    return `these assets have no record of "${clusterName}", and it is not installed on ${
+      listNames(names, 5)
+    }; ` +
+      "if it is new, make all masters reachable, and run hakube install";
+  }
   throw new NoClusterError(
     `there is no cluster "${clusterName}" yet: it is not installed on ${listNames(names, 5)}`,
     [

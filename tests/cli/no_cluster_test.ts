@@ -129,6 +129,18 @@ Deno.test("hakube says that there is no cluster only if nothing speaks against t
   }
 });
 
+Deno.test("if a master does not answer, commands say that the others are empty", async () => {
+  const cluster = await beforeInstallation();
+  cluster.unreachable.add("m2");
+  for (const words of [["status"], ["upgrade", "--dry-run"]]) {
+    const { stdout, stderr } = await cluster.hakube(...words);
+    assert.match(
+      stdout + stderr,
+      /no record of "lab", and it is not installed on m0, m1; if it is new/,
+    );
+  }
+});
+
 Deno.test("status names the empty masters, and describes no outage", async () => {
   const cluster = await beforeInstallation();
   cluster.unreachable.add("w0");

@@ -35,7 +35,12 @@ export function printPreflight(
   detail: PreflightDetail,
   clusterSize: number = nodes,
 ): void {
-  const printed = findings.filter(({ severity }) => printedSeverities[detail].includes(severity));
+  const shown = findings.filter(({ severity }) => printedSeverities[detail].includes(severity));
+  // Nodes with the same hostname also lack their own, and one command solves both.
+  const clones = new Set(shown.flatMap(({ id, nodes }) => id === "hostname-unique" ? nodes : []));
+  const printed = shown.filter(({ id, nodes }) =>
+    id !== "hostname" || !nodes.every((name) => clones.has(name))
+  );
   const groups = Map.groupBy(printed, ({ severity, id }) => `${severity} ${id}`);
   for (const group of groups.values()) printCheck(group, clusterSize, terminal);
   if (detail !== "all") return;

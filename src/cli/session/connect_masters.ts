@@ -5,6 +5,7 @@ import type { AssetsError } from "../../errors.ts";
 import { type ConnectedNode, type ConnectedNodes, connectNodes } from "../../runs/connect_nodes.ts";
 import { safe } from "../../safe_text.ts";
 import type { CommandContext, GlobalOptions } from "../cli_context.ts";
+import { warn } from "../output/terminal.ts";
 import { checkSharedKeys } from "./check_shared_keys.ts";
 import { reachNodes, type ReadOptions } from "./reach_nodes.ts";
 
@@ -29,7 +30,8 @@ export async function connectMasters(
   await using resources = new AsyncDisposableStack();
   const access = resources.use(await reachNodes(cluster.spec, masters, options, context));
   const { nodes, failures } = resources.use(await connectNodes(masters, access));
-  assertClusterExists(cluster.spec.definition, cluster.assets.clusterRecord, nodes);
+  const doubt = assertClusterExists(cluster.spec.definition, cluster.assets.clusterRecord, nodes);
+  if (doubt !== undefined) warn(context.terminal, doubt);
   await findNodesOfOtherClusters(nodes, cluster);
   const keyMismatch = await checkSharedKeys(nodes, cluster, { ...options, path }, context);
   const connected = masters.flatMap(({ nodeName }) => nodes.get(nodeName) ?? []);

@@ -89,16 +89,17 @@ async function openLogin(
 
 /**
  * For a command that has found no working cluster: asks the launchers whether these nodes have ever had one.
+ * @returns a warning if only masters that have not answered could have one
  * @throws NoClusterError
  */
 export async function assertReachedCluster(
   access: ReachedNodes,
   nodes: readonly NodeDefinition[],
-): Promise<void> {
+): Promise<string | undefined> {
   const record = access.assets?.clusterRecord;
   // The record decides alone, so a cluster in trouble is not made to wait for a second login.
   await using connected = await connectNodes(record === undefined ? nodes : [], access);
-  assertClusterExists(access.spec.definition, record, connected.nodes);
+  return assertClusterExists(access.spec.definition, record, connected.nodes);
 }
 
 /**

@@ -88,7 +88,12 @@ export async function runPlan(
   const login = { path, operation, options, scripts, logins, view, interrupts, resources };
   const cluster = await openCluster(loaded, nodes, login, context);
   if (!context.needs().worksWithoutCluster) {
-    assertClusterExists(spec.definition, loaded.assets.clusterRecord, cluster.runs.nodes);
+    const doubt = assertClusterExists(
+      spec.definition,
+      loaded.assets.clusterRecord,
+      cluster.runs.nodes,
+    );
+    if (doubt !== undefined) warn(terminal, doubt);
   }
 
   const plan = await planWithCurrentFiles(cluster, login, context);

@@ -98,8 +98,8 @@ async function checkExistence(
     !failures.has(nodeName)
   );
   try {
-    await assertReachedCluster(access, reached);
-    return [];
+    const doubt = await assertReachedCluster(access, reached);
+    return doubt === undefined ? [] : [problem("no-cluster", doubt)];
   } catch (error) {
     if (!(error instanceof NoClusterError && json)) throw error;
     return [problem("no-cluster", [error.message, ...error.hints].join("; "))];
