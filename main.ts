@@ -15,6 +15,7 @@ import { onSignals } from "./src/adapters/process_signals.ts";
 /** The entry point, and the only place that connects the program to the outside world. */
 
 const terminal = openUserTerminal();
+const screen = screenOf(terminal);
 // Only a program with all permissions may write to /dev/tty. Without these two, Deno loads no foreign code, and opens
 // nothing else below /dev, /proc and /sys, such as the environment of this process for a definition that names it.
 for (const name of ["ffi", "import"] as const) Deno.permissions.revokeSync({ name });
@@ -30,7 +31,7 @@ const context: CliContext = {
     clock: denoClock,
     random: denoRandom,
   },
-  screen: screenOf(terminal),
+  screen,
   openTerminal: processTerminal,
   readInput: (maxBytes) => readStream(Deno.stdin.readable, maxBytes),
   startedBy: () => `${Deno.env.get("USER") ?? "unknown"}@${hostname()}`,

@@ -383,8 +383,8 @@ export type QuestionText = SafeText | string;
 export interface Screen {
   /** Whether standard input comes from it. */
   readonly hasInput: boolean;
-  /** Whether standard output goes to it. */
-  readonly hasData: boolean;
+  /** Whether a person has started hakube there and waits for it, even if all standard streams are redirected. */
+  readonly isWatched: boolean;
   /** Whether standard error goes to it. */
   readonly hasMessages: boolean;
   /** Writes to it, wherever these streams lead. */

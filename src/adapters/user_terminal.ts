@@ -3,6 +3,7 @@ import { Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Screen } from "../ports.ts";
 import { Keyboard } from "./keyboard.ts";
+import { isUnattended } from "./unattended.ts";
 
 /** The terminal at which a person sits, wherever the standard streams lead. */
 export interface UserTerminal {
@@ -74,12 +75,12 @@ function columns(): number | undefined {
 /** A program such as `tee` needs a moment to show the earlier output, which would otherwise cover the question. */
 const pipeMilliseconds = 100;
 
-/** Says which standard streams lead to this terminal, and writes to it. */
+/** Says who can see this terminal, and writes to it. */
 export function screenOf(terminal: UserTerminal | undefined): Screen {
   const hasMessages = Deno.stderr.isTerminal();
   return {
     hasInput: Deno.stdin.isTerminal(),
-    hasData: Deno.stdout.isTerminal(),
+    isWatched: terminal !== undefined && !isUnattended(),
     hasMessages,
     async show(text) {
       if (!hasMessages) await sleep(pipeMilliseconds);

@@ -134,7 +134,7 @@ async function runCommand(
   };
   const program = buildProgram(context, json ? () => {} : undefined)
     .hook("preAction", async (program, command) => {
-      questions.configure(program.opts(), definitionArgument(command) === "-");
+      questions.configure(program.opts());
       applyOutput(program, command, json);
       const path = definitionArgument(command) ?? await definitionOfAssets(command, context);
       if (path === undefined) return;

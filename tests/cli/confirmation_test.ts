@@ -15,7 +15,7 @@ import { documentsIn } from "../support/json_documents.ts";
 function screenWith(...streams: string[]): Screen & { shown: string } {
   return {
     hasInput: streams.includes("input"),
-    hasData: streams.includes("data"),
+    isWatched: streams.includes("person"),
     hasMessages: streams.includes("messages"),
     shown: "",
     show(text) {
@@ -53,7 +53,7 @@ Deno.test("a job, --no-input and --yes start without a question", async () => {
       [[], { ...atTerminal, screen: screenWith() }],
       [[], {
         ...atTerminal,
-        screen: screenWith("data", "messages"),
+        screen: screenWith("person", "messages"),
         environment: { CI: "true", HOME: "/home/me" },
       }],
     ] as const
@@ -66,14 +66,14 @@ Deno.test("a job, --no-input and --yes start without a question", async () => {
 Deno.test("the person who is asked sees the plan, also with --json and --quiet", async () => {
   const { run, cluster } = await prepareCommand({ line: "install", question: "" });
   for (const option of ["--json", "--quiet"]) {
-    const screen = screenWith("input", "data", "messages");
+    const screen = screenWith("input", "person", "messages");
     const { code, stderr } = await run([option], { screen, prompter: typingPrompter(["no"]) });
     assert.equal(code, exitCodes.interrupted);
     assert.match(screen.shown, /run the boot scripts:\n +m0 /);
     assert.doesNotMatch(stderr, /boot scripts/);
   }
   const prompter = typingPrompter(["no"]);
-  const piped = { prompter, screen: screenWith(), stdin: await cluster.definition() };
+  const piped = { prompter, screen: screenWith("person"), stdin: await cluster.definition() };
   await cluster.run(["install", "-", "--assets-dir", "/site/assets"], piped);
   assert.deepEqual([prompter.questions.length, cluster.runs], [1, []]);
 });

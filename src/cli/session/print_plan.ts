@@ -104,7 +104,7 @@ function failedLoginLines(logins: readonly FailedLogin[]): string[] {
     ]),
     ...linesIf([stop < Infinity, `So the change stops in stage ${stop}.`], [
       logins.some(({ isLeftOut }) => isLeftOut),
-      "The command ends with exit code 5. Run it again when hakube can log in there.",
+      "The command will end with exit code 5. Run it again when hakube can log in there.",
     ]),
   ];
 }

@@ -13,7 +13,6 @@ export class Questions {
   readonly #screen: Screen;
   readonly #isCi: boolean;
   #options: Pick<GlobalOptions, "input" | "interactive"> = { input: true };
-  #readsInput = false;
   /** What the person has not seen since the last question. */
   #unseen: SafeText[] = [];
 
@@ -35,10 +34,8 @@ export class Questions {
     };
   }
 
-  /** @param readsInput whether the definition comes from standard input */
-  configure(options: Pick<GlobalOptions, "input" | "interactive">, readsInput: boolean): void {
+  configure(options: Pick<GlobalOptions, "input" | "interactive">): void {
     this.#options = options;
-    this.#readsInput = readsInput;
   }
 
   get areExpected(): boolean {
@@ -46,14 +43,9 @@ export class Questions {
     return interactive === true || input && this.#screen.hasInput;
   }
 
-  /**
-   * A job can have a terminal too, which nobody watches: `nohup` and other programs redirect all three streams, and some CI
-   * systems pretend to have a terminal for the output.
-   */
+  /** Some CI systems pretend to have a terminal for the output. */
   get #isAttended(): boolean {
-    const { hasData, hasMessages } = this.#screen;
-    return this.areExpected ||
-      this.#options.input && !this.#isCi && (hasData || hasMessages || this.#readsInput);
+    return this.areExpected || this.#options.input && this.#screen.isWatched && !this.#isCi;
   }
 
   /** Returns a terminal whose messages are repeated before the next question, if they go to a pipe or a file. */
@@ -72,7 +64,7 @@ export class Questions {
   #showUnseen(): Promise<void> {
     const heading = this.#screen.hasMessages
       ? safe``
-      : safe`\nThe output is redirected. This is what the question is about:\n`;
+      : safe`\nThe output is redirected. These are the messages before the question:\n`;
     return this.#screen.show(safe`${heading}${this.#unseen.splice(0)}`);
   }
 }

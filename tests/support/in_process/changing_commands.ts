@@ -55,7 +55,7 @@ const busy = () =>
 const withoutAssets = () =>
   installed(async (cluster) => (await KeysOnNodes.of(cluster)).loseAssets());
 
-const typeName = "Type the name of the cluster";
+const typeName = "Type the name";
 
 export const changingCommands: readonly ChangingCommand[] = [
   { line: "install", question: "Run these scripts as root" },
