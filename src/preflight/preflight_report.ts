@@ -92,8 +92,9 @@ export function makeReport(
 }
 
 export const preflightReportDocument = jsonDocument("PreflightReport", {
-  commands: ["preflight", "install", "apply", "adopt"],
-  meaning: "The results of all preflight checks. `install` runs only the quick ones.",
+  commands: ["preflight", "install", "apply", "adopt", "upgrade"],
+  meaning:
+    "The results of all preflight checks. `install` runs only the quick ones. `upgrade` prints them only if one fails.",
 }, preflightReportSchema.shape);
 
 /** Parses the value of `--ignore-preflight`: names of checks, separated by commas. @throws UsageError */

@@ -108,7 +108,8 @@ Deno.test("upgrade checks the machines for the new version", async () => {
   cluster.machines = { cgroup: 1, cgroupControllers: "" };
   assert.match(await run(cluster, "upgrade", refused), /preflight checks failed: cgroup/);
   assert.deepEqual(cluster.runs, []);
-  await run(cluster, "upgrade --dry-run --ignore-preflight cgroup");
+  const json = await run(cluster, "upgrade --dry-run --json --ignore-preflight cgroup");
+  assert.equal(JSON.parse(json.trim().split("\n").at(-1) ?? "").kind, "UpgradePlan");
 });
 
 Deno.test("after the last part of an upgrade, and after a rollback, apply has nothing to do", async () => {

@@ -58,7 +58,9 @@ export function printPlan(
   const tell = (text: SafeText): void =>
     json || quiet && !dryRun ? questions.explain(text) : terminal.err(text);
   tell(planText(shown, verbose ?? false, terminal));
-  if (preflight !== undefined) {
+  // Programs rely on the plan being the last document of `upgrade --dry-run`, so only a failure may follow it.
+  const endsWithPlan = json && document.kind === "UpgradePlan" && preflight?.passed;
+  if (preflight !== undefined && !endsWithPlan) {
     const detail = quiet ? "errors" : verbose ? "all" : "concerns";
     printPreflightReport(preflight, shown, terminal, json ? "json" : detail);
     assertPassed(preflight);
