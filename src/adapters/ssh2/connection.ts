@@ -95,14 +95,9 @@ export class Ssh2Connection implements SshConnection {
 
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#closed) return;
-    const { promise, resolve } = Promise.withResolvers<void>();
-    const timer = setTimeout(() => {
-      this.#socket.destroy();
-      // If a jump host does not answer either, the stream through it never ends.
-      resolve();
-    }, closeTimeoutMilliseconds);
+    const timer = setTimeout(() => this.#socket.destroy(), closeTimeoutMilliseconds);
     this.#client.end();
-    await Promise.race([this.#lost, promise]);
+    await this.#lost;
     clearTimeout(timer);
   }
 

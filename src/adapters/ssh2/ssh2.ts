@@ -5,6 +5,7 @@ import { ConnectionError } from "../../errors.ts";
 import type { LoginKey, Ssh, SshConnection, SshConnectOptions, SshTarget } from "../../ports.ts";
 import { Ssh2Connection } from "./connection.ts";
 import { logIn } from "./handshake.ts";
+import { jumpSocket } from "./jump_socket.ts";
 import { parseKeyText, readKeyFile } from "./key_file.ts";
 import { Authentication } from "./authentication.ts";
 import { agentLoginKeys } from "./login_key.ts";
@@ -111,7 +112,7 @@ function openStreamThrough(
       (stream) => {
         // Too late: the caller has given up.
         if (isSettled) stream.on("error", () => {}).destroy();
-        else finish(() => resolve(stream));
+        else finish(() => resolve(jumpSocket(stream)));
       },
       (error) => finish(() => reject(error)),
     );
