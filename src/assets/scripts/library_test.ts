@@ -242,3 +242,19 @@ Deno.test("boot scripts, and the other scripts on masters, have all functions an
   }
   assert.deepEqual([...missing], []);
 });
+
+// In `< <(…)` or behind `|| true`, a command that does not exist looks like one that has found nothing.
+Deno.test("each command in the library that looks like a function is one", () => {
+  const defined = new Set(
+    [...new Set(runs.flatMap(({ texts }) => texts)), ...code.values()]
+      .flatMap((text) => text.match(/\b\w+(?=\(\) [{(])/g) ?? []),
+  );
+  const command =
+    /(?<=(?:^|[<$]\(|[;|&]|\b(?:if|then|else|do|until|while|in_new_shell|may_fail) (?:! )?) *)[a-z]+_\w+(?=[ ;)]|$)/gm;
+  const noCommands = /<<END\n[^]*?^END$|\bawk [^'\n]*'[^']*'|\(\(.*?\)\)|\\\n/gm;
+  const unknown = [...code].flatMap(([libraryFile, text]) =>
+    (text.replaceAll(noCommands, "").match(command) ?? []).filter((name) => !defined.has(name))
+      .map((name) => `${libraryFile}: ${name}`)
+  );
+  assert.deepEqual(unknown, []);
+});

@@ -114,8 +114,7 @@ every_node_runs_a_pod() {
   verify_documents | apply_objects
   needs=kube-apiserver wait_for 180 'every node to run a pod' all_nodes_have_pods || true
   while read -r name _; do report_problem "$name is not Ready"; done < <(awk '$2 != "True"' "$bundle/nodes")
-  while read -r name; do report_problem "$name is in the definition but not in the cluster"; done < <(defined_nodes |
-    sort | comm -23 - <(cut --delimiter=' ' --fields=1 "$bundle/nodes"))
+  while read -r name; do report_problem "$name is in the definition but not in the cluster"; done < <(missing_nodes)
   while read -r name; do report_problem "$name runs no pod$(latest_warning "$name")"; done < <(nodes_without_pods)
   report_detail "$(wc --lines <"$bundle/pods") of $(wc --lines <"$bundle/nodes") nodes run one"
 }
@@ -133,6 +132,8 @@ ready_pods() {
   kubectl_admin --namespace="$namespace" get pods --output='jsonpath={range .items[*]}{.spec.nodeName}{" "}{.metadata.name}{" "}{.status.podIPs[*].ip}{" "}{.status.conditions[?(@.type=="Ready")]}{"\n"}{end}' |
     awk '/[{,]"status":"True"/ { print $1, $2, $3 ($4 ~ /^{/ ? "" : "," $4) }' | sort >"$bundle/pods"
 }
+
+missing_nodes() { printf '%s\n' "${defined_nodes[@]}" | sort | comm -23 - <(cut --delimiter=' ' --fields=1 "$bundle/nodes"); }
 
 nodes_without_pods() { cut --delimiter=' ' --fields=1 "$bundle/pods" | comm -23 "$bundle/ready" -; }
 
@@ -169,10 +170,11 @@ pods_reach_each_other() {
 }
 
 # The Service is only seconds old, and kube-proxy and CoreDNS may not know it yet. If they have lost their connection to
-# an API server, they wait up to a minute before they connect again. No other problem gets this time.
+# an API server, they wait up to a minute before they connect again, and as long again before they read what they have
+# missed. No other problem gets this time.
 test_from_all_pods() {
   local end
-  end=$(in_seconds 60)
+  end=$(in_seconds 120)
   while true; do
     cut --delimiter=' ' --fields=1,2 "$bundle/pods" | xargs --max-args=2 --max-procs=8 /bin/bash "$script" test_from_pod >"$bundle/asked"
     if ! only_service_is_missing || has_passed "$end"; then return 0; fi

@@ -25,6 +25,24 @@ Deno.test("verify does not wait for a pod on a node that is lost in the meantime
   assert.equal(stdout, "m0 True\nm1 False\n");
 });
 
+Deno.test("verify reports a node of the definition that is not in the cluster", async () => {
+  await using node = await ScriptedNode.make("verify");
+  const [first, ...others] = (await node.call("eval", "echo ${defined_nodes[*]}")).stdout.trim()
+    .split(" ");
+  await node.addProgram(
+    "kubectl",
+    `case "$*" in
+      *'get nodes'*) echo '${first} {"status":"True"}' ;;
+      *'get pods'*) echo '${first} pod-0 10.244.0.5 {"status":"True"}' ;;
+      *apply*) cat >/dev/null ;;
+    esac`,
+  );
+  await node.writeDecisions({});
+  const { stderr } = await node.call("every_node_runs_a_pod");
+  assert.notDeepEqual(others, []);
+  assert.deepEqual(stderr.match(/(?<=^problem )\S+(?= is in the definition)/gm), others.sort());
+});
+
 Deno.test("verify does not mistake an unavailable API server for an empty answer", async () => {
   await using node = await ScriptedNode.make("verify");
   await node.addProgram("kubectl", "exit 1");
@@ -97,7 +115,7 @@ Deno.test("verify changes nothing if it does not get the lock", async () => {
 async function checkPodNetwork(answers: readonly string[], seconds = 60) {
   await using node = await ScriptedNode.make("verify");
   await node.writeDecisions({});
-  await node.change("test_from_all_pods", "in_seconds 60", `in_seconds ${seconds}`);
+  await node.change("test_from_all_pods", "in_seconds 120", `in_seconds ${seconds}`);
   await node.change("test_from_all_pods", "sleep 2", "sleep 0");
   await node.write("/run/hakube/bundle/pods", "m0 pod-0 127.0.0.2\n");
   await node.write("/run/answers", `${answers.join("\n")}\n`);
