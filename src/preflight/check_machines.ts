@@ -138,9 +138,9 @@ function checkCgroup(
 }
 
 /**
- * With this setting, the kernel adds a second profile to the programs that `kubectl exec` and probes start. Only from
- * containerd 2.4.3 on does the profile of pods allow signals between them (containerd/containerd#12886). The setting
- * also protects the machine, so hakube leaves the choice to the administrator.
+ * With this setting, a runc without its own profile gives two profiles to the programs that `kubectl exec` and probes
+ * start. Only from containerd 2.4.3 on does the profile of pods allow signals between them (containerd/containerd#12886).
+ * Ubuntu comes with the setting, and with a profile for runc.
  */
 function checkAppArmor(
   { profile, node }: NodeMeasurement,
@@ -148,7 +148,7 @@ function checkAppArmor(
   findings: NodeFindings,
 ): void {
   const planned = node.host?.sysctl["kernel.apparmor_restrict_unprivileged_unconfined"];
-  if (`${planned ?? profile.apparmorRestriction}` !== "1") return;
+  if (`${planned ?? profile.apparmorRestriction}` !== "1" || profile.runcHasProfile) return;
   if (compareVersions(definition.containerdVersion, "2.4.3") >= 0) return;
   findings.add("apparmor", "AppArmor will stop kill and timeout in exec probes and kubectl exec");
 }

@@ -78,8 +78,7 @@ export const preflightChecks = {
   ),
   "apparmor": warning(
     "programs in a pod may send signals to each other",
-    "add kernel.apparmor_restrict_unprivileged_unconfined: 0 to host.sysctl, or set containerdVersion " +
-      "to 2.4.3 or newer",
+    "load the system's profile for runc: apparmor_parser --replace /etc/apparmor.d/runc",
   ),
   "noexec": error(
     "programs can run from /usr/local/bin, /opt/cni/bin and /var/lib/dpkg",

@@ -39,6 +39,8 @@ const machineProfile = z.object({
   cgroupControllers: shortText,
   /** The value of `kernel.apparmor_restrict_unprivileged_unconfined`; empty without AppArmor. */
   apparmorRestriction: shortText,
+  /** Whether the kernel has AppArmor's profile for runc. */
+  runcHasProfile: z.boolean(),
   /** The mount points of directories from which programs have to run, but cannot. */
   noexec: z.array(shortText).max(10),
   missingCommands: z.array(shortText).max(100),

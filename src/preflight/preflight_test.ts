@@ -78,6 +78,7 @@ const machines: readonly Row[] = [
   [{ missingModules: ["vxlan"], container: true }, w0, /^info kernel-modules w0: not measured/],
   [{ apparmorRestriction: "0" }, w0, null],
   [{ apparmorRestriction: "1" }, w0, /^warning apparmor w0: /],
+  [{ apparmorRestriction: "1", runcHasProfile: true }, w0, null],
   [{ apparmorRestriction: "1" }, { ...w0, host: withoutRestriction }, null],
   [{ cgroup: 1 }, w0, /^error cgroup w0: cgroup v1$/],
   // Raspberry Pi OS

@@ -48,6 +48,7 @@ system() {
   if [ -e /sys/fs/cgroup/cgroup.controllers ]; then number cgroup 2; else number cgroup 1; fi
   first_line cgroupControllers /sys/fs/cgroup/cgroup.controllers
   first_line apparmorRestriction /proc/sys/kernel/apparmor_restrict_unprivileged_unconfined
+  yes_no runcHasProfile grep '^runc ' /sys/kernel/security/apparmor/profiles
   noexec /var/lib/dpkg /usr/local/bin /opt/cni/bin # dpkg's scripts, etcd, and the plugins of the pod network
   # Commands that the boot script needs but does not install.
   if [ $manager = apt ]; then package_commands=(apt-get dpkg); else package_commands=(curl dnf gpg rpm); fi

@@ -28,6 +28,7 @@ export function machineProfile(
     cgroup: 2,
     cgroupControllers: "cpuset cpu io memory hugetlb pids rdma misc",
     apparmorRestriction: "",
+    runcHasProfile: false,
     noexec: [],
     missingCommands: [],
     missingModules: [],

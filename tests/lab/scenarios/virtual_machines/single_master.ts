@@ -46,17 +46,17 @@ ${kubectl} run signals --image="$image" --command -- sleep infinity
 ${kubectl} wait --for=condition=Ready pod/signals --timeout=110s`;
 const sendSignal = `${kubectl} exec signals -- bash -c 'sleep 5 & kill $!'`;
 
-/** Shows the problem that preflight names, and that its hint solves it. */
+/** Signals work on the system as it comes. Without runc's profile they fail, and preflight's hint repairs that. */
 async function allowSignals(site: VirtualSite, admin: Administrator): Promise<void> {
-  const setting = "kernel.apparmor_restrict_unprivileged_unconfined";
-  const preflight = async () => (await admin.hakube("preflight", "--json")).stdout;
+  const findHint = async () =>
+    /apparmor_parser [^"]*/.exec((await admin.hakube("preflight", "--json")).stdout)?.[0];
   await expectSuccess(site.run("m0", startPod));
-  assert.match((await site.run("m0", sendSignal)).stderr, /Permission denied/);
-  assert.ok((await preflight()).includes(setting));
-  await admin.redefine({ host: { sysctl: { [setting]: 0 } } });
-  await admin.succeed("apply", "--render", "--yes");
   await expectSuccess(site.run("m0", sendSignal));
-  assert.ok(!(await preflight()).includes(setting));
+  assert.equal(await findHint(), undefined);
+  await expectSuccess(site.run("m0", "apparmor_parser --remove /etc/apparmor.d/runc"));
+  assert.match((await site.run("m0", sendSignal)).stderr, /Permission denied/);
+  await expectSuccess(site.run("m0", await findHint() ?? assert.fail("preflight has no hint")));
+  await expectSuccess(site.run("m0", sendSignal));
 }
 
 async function bootWithLateDisk(site: VirtualSite, admin: Administrator): Promise<void> {
