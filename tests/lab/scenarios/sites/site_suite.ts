@@ -31,6 +31,16 @@ async function live(site: Site, addMetric: AddMetric): Promise<void> {
       history.some((words) => `${words.join(" ")} `.startsWith(`${command} `));
     assert.deepEqual(commands.filter((command) => !hasRun(command)), [], name);
   }
+  await assertNoShellErrors(`${cluster.admin.directory}/logs`);
+}
+
+/** A step can succeed despite such an error, for example if it is in a condition. */
+async function assertNoShellErrors(directory: string): Promise<void> {
+  for await (const { name } of Deno.readDir(directory)) {
+    if (!name.endsWith(".log")) continue;
+    const log = await Deno.readTextFile(`${directory}/${name}`);
+    assert.deepEqual(log.match(/^\S+\.sh: line \d+: .*/gm) ?? [], [], name);
+  }
 }
 
 function traitsOf(site: Site): string[] {
