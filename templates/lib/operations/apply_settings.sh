@@ -189,6 +189,7 @@ change_kubelet_flags() {
 
 # The installed kubeadm counts: settings change before an upgrade to the version in the definition.
 download_kubelet_settings() {
+  if is_master; then get_api_server_listed; fi
   if [[ $(kubeadm version --output=short) == v1.31.* ]]; then
     # This phase has no option --config there.
     kubeadm upgrade node phase kubelet-config ${patch_directory:+"--patches=$patch_directory"}
@@ -197,3 +198,13 @@ download_kubelet_settings() {
     kubeadm upgrade node phase kubelet-config --config="$bundle/kubeadm-upgrade.yaml"
   fi
 }
+
+# kubeadm reads the address of this master from the pod of its API server, and waits one minute for it. A kubelet that has
+# just lost this server can take two minutes to list the new pod. After a restart, it does that at once.
+get_api_server_listed() {
+  if may_fail api_server_is_listed; then return 0; fi
+  kubelet_service restart
+  needs=kubelet last_pause=0.4 wait_for 180 'the kubelet to list the pod of the API server' api_server_is_listed
+}
+
+api_server_is_listed() { kubectl_admin --namespace=kube-system get pod "kube-apiserver-$node_name" >/dev/null; }

@@ -176,6 +176,18 @@ Deno.test("download_kubelet_settings uses the options of the installed kubeadm, 
   assert.match(await argumentsFor("v1.32.3"), /^upgrade node phase kubelet-config --config=/);
 });
 
+Deno.test("download_kubelet_settings restarts a master's kubelet only if the API server has no pod", async () => {
+  await using master = await ScriptedNode.make("apply_settings");
+  await master.writeDecisions({});
+  await master.addProgram("systemctl", 'echo "$*" && touch /run/pod');
+  await master.addProgram("kubectl", "test -e /run/pod");
+  await master.addProgram("kubeadm", '[ "$1" = version ] || test -e /run/pod');
+  for (const expected of ["restart kubelet\n", ""]) {
+    const { code, stdout, stderr } = await master.call("download_kubelet_settings");
+    assert.deepEqual({ code, stdout }, { code: 0, stdout: expected }, stderr);
+  }
+});
+
 Deno.test("kube_proxy_object finds each object, also if kubeadm has a directory with patches", async () => {
   await using master = await ScriptedNode.make("apply_settings");
   const [configMap, daemonSet] = [

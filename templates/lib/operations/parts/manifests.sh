@@ -34,6 +34,8 @@ remove_pod() (
     remove_containers "$program" || true # if they stay, the program only starts later
   fi
   needs=none last_pause=0.2 wait_for 5 'the kubelet to remove its pod' has_no_pod "$program" || true
+  # The kubelet can delete the directory of the pod half a second before it has finished. A new pod would miss its check.
+  sleep 1
 )
 
 # The kubelet can keep the stopped container of a removed pod for a minute. If the same manifest returns in that time,
