@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { z } from "zod";
+import * as z from "zod";
 import type { Versions } from "../definition/cluster_definition.ts";
 import { AssetsError } from "../errors.ts";
 import { parseJson } from "../formats/read_json.ts";

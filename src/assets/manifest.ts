@@ -1,5 +1,5 @@
 import { join, posix } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import { AssetsError } from "../errors.ts";
 import { sortKeys } from "../json.ts";
 import { parseJson } from "../formats/read_json.ts";

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import { parseJson } from "../formats/read_json.ts";
 import type { Files } from "../ports.ts";
 import { assetPaths } from "../spec/spec.ts";

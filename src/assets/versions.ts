@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { Versions } from "../definition/cluster_definition.ts";
 import { compareVersions } from "../definition/version.ts";
 import { AssetsError } from "../errors.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { output } from "./facts/state_protocol.ts";
 import type { LiveCluster } from "./live_cluster.ts";
 import { type ClusterFactReader, knownOr, parsed } from "./observation.ts";

@@ -1,5 +1,5 @@
 /** Finds what would stop working with another version of Kubernetes. It is a forecast, so no work depends on it. */
-import { z } from "zod";
+import * as z from "zod";
 import { removedApis } from "../catalog/removed_apis.ts";
 import { rangeWithout } from "../definition/addons/check_chart.ts";
 import { namesOf } from "../definition/cluster_definition.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type EtcdMember, fullMessage, isFull } from "./facts/etcd_members.ts";
 
 /** An etcd member, as far as changes to the members depend on it. */

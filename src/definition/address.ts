@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 
 /** Regular expression sources for one address. */
 export const ipv4Source = withoutAnchors(z.regexes.ipv4);

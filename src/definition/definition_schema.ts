@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { addonSchema } from "./keys/addon_keys.ts";
 import { apiServerFilesSchema } from "./keys/api_server_keys.ts";
 import { applicationCheckSchema } from "./keys/application_check_keys.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { writtenDefinitionSchema } from "./definition_schema.ts";
 import { isHookPath } from "./hook_references.ts";
 import type { JsonPath } from "./json_path.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { parseJson } from "../formats/read_json.ts";
 import { isObject } from "../json.ts";
 import { isIpv6 } from "./address.ts";

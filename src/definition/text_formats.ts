@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { durationPattern } from "../formats/duration.ts";
 import { ipv4Source, ipv6Source, normalizeAddresses } from "./address.ts";
 import { machineTextFormats } from "./machine_text_formats.ts";

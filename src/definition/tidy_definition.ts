@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { isObject } from "../json.ts";
 import { writtenDefinitionSchema } from "./definition_schema.ts";
 import { formsOf, innerSchema } from "./keys/schema_at.ts";

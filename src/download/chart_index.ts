@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { valueAt } from "../definition/json_path.ts";
 import { parseJson } from "../formats/read_json.ts";
 import { readYaml } from "../formats/read_yaml.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { valueAt } from "../definition/json_path.ts";
 import { didYouMean } from "../definition/suggest.ts";
 import { textFormats } from "../definition/text_formats.ts";

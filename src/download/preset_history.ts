@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { githubReleases, type PresetPin } from "../catalog/presets.ts";
 import { parseJson } from "../formats/read_json.ts";
 import { chartPlace } from "../spec/addons/chart_place.ts";

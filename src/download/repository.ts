@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { z } from "zod";
+import * as z from "zod";
 import { allowsPlainHttp, isRegistryServer, parseImageName } from "../definition/image_name.ts";
 import { parseJson } from "../formats/read_json.ts";
 import { checksumError, DownloadError, unusableError } from "./download_error.ts";

@@ -4,7 +4,7 @@
  */
 
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import type { ClusterDefinition, Mirror } from "../definition/cluster_definition.ts";
 import { isLoopback } from "../definition/image_name.ts";
 import { type LoginFile, loginOf } from "../spec/site/mirror_access.ts";

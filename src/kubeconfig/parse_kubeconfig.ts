@@ -1,5 +1,6 @@
 import type { Document } from "yaml";
-import { z } from "zod";
+import * as z from "zod";
+import { toDotPath } from "zod/v4/core";
 import { quote } from "../text.ts";
 import { UsageError } from "../errors.ts";
 import { kubeconfigLimits } from "./kubeconfig_limits.ts";
@@ -70,7 +71,7 @@ export function parseKubeconfig(text: string, path: string): ParsedKubeconfig {
   const data = (value ?? {}) as KubeconfigData;
   const [issue] = kubeconfigSchema.safeParse(data).error?.issues ?? [];
   if (issue === undefined) return { path, text, document, data };
-  const place = z.core.toDotPath(issue.path) || "the whole file";
+  const place = toDotPath(issue.path) || "the whole file";
   throw invalidKubeconfig(path, `${place} ${describeIssue(issue)}`);
 }
 

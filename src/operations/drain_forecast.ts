@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type DrainRisk, drainRiskSchema, findDrainRisks } from "../cluster/drains/drain_risks.ts";
 import { nodesForPods } from "../cluster/drains/nodes_for_pods.ts";
 import { queryWorkloads } from "../cluster/drains/query_workloads.ts";

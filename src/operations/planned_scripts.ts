@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { ScriptInputs, ScriptRuns } from "../runs/script_runs.ts";
 import type { ScriptName } from "../spec/scripts.ts";
 

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import { sha256 } from "../assets/digest.ts";
 import { findCoordinator } from "../cluster/coordinator.ts";
 import { greetingsOf, type LiveCluster, refreshGreetings } from "../cluster/live_cluster.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { PreconditionError } from "../errors.ts";
 import { isObject } from "../json.ts";
 import { parseJson } from "../formats/read_json.ts";

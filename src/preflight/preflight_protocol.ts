@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { SshConnection } from "../ports.ts";
 import { RequestSession } from "../runs/request_session.ts";
 import { cleanLine } from "../safe_text.ts";

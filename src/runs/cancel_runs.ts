@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import { ConnectionError, HakubeError } from "../errors.ts";
 import type { ConnectedNode, ConnectedNodes } from "./connect_nodes.ts";

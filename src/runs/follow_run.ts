@@ -1,5 +1,5 @@
 import { dirname, join } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import { formatCount } from "../text.ts";
 import { AssetsError, HakubeError } from "../errors.ts";
 import { parseJson } from "../formats/read_json.ts";

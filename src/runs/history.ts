@@ -4,7 +4,7 @@
  */
 
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import { parseJson } from "../formats/read_json.ts";
 
 const parts = z.record(z.string().max(400), z.string().max(12));

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { ConnectionError, PreconditionError } from "../errors.ts";
 import { parseJson } from "../formats/read_json.ts";
 import type { SshConnection } from "../ports.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { z } from "zod";
+import * as z from "zod";
 import { channelTo } from "../../tests/support/fakes/simulated_cluster.ts";
 import type { SshConnection } from "../ports.ts";
 import { RequestSession } from "./request_session.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { DeepReadonly } from "../deep_readonly.ts";
 
 const node = z.string().describe("Name of the node.");

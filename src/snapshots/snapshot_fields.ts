@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 
 /** From the record next to a snapshot. */
 export const originFields = {

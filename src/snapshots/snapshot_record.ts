@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { updateHint } from "../assets/versions.ts";
 import { AssetsError } from "../errors.ts";
 import { parseJson } from "../formats/read_json.ts";

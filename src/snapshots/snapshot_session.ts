@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import { PreconditionError } from "../errors.ts";
 import { parseJson } from "../formats/read_json.ts";
 import type { SshConnection } from "../ports.ts";

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import { AssetsError } from "../../errors.ts";
 import { parseJson } from "../../formats/read_json.ts";
 import { assetPaths } from "../../spec/spec.ts";

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { dirname, join } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import { mapLimit } from "../../concurrency.ts";
 import { formatLimit } from "../../definition/limits.ts";
 import { AssetsError } from "../../errors.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 
 /** Unlike the manifest's, this format changes only if an earlier hakube would lose something. */
 export const sealedFormat = 1;

@@ -1,5 +1,5 @@
 import { FILE_HEADERS_ONLY, formatPatch, type StructuredPatch } from "diff";
-import { z } from "zod";
+import * as z from "zod";
 import type { PreviewedFile } from "../../assets/preview_render.ts";
 import { differenceSchema } from "../../cluster/compare/difference.ts";
 import { type ClusterSpec, scriptPath } from "../../spec/spec.ts";

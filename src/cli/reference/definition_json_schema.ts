@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { writtenDefinitionSchema } from "../../definition/definition_schema.ts";
 import { defaultText, type KeyNotes, notesOf } from "../../definition/keys/key.ts";
 import { textFormat } from "../../definition/text_formats.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { Addon, ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { type JsonPath, valueAt } from "../../definition/json_path.ts";
 import { didYouMean } from "../../definition/suggest.ts";

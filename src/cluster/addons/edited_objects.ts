@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { parseJson } from "../../formats/read_json.ts";
 import { isObject } from "../../json.ts";
 import { objectId, type ObjectName, objectTitle, parseObjectName } from "./addon_objects.ts";

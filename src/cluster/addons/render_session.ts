@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import { pack } from "tar-stream";
 import { PreconditionError } from "../../errors.ts";
 import type { SshConnection } from "../../ports.ts";

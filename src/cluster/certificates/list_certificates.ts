@@ -2,7 +2,7 @@
  * This folder lists the certificates in the assets and on the nodes, and decides which ones are due for renewal.
  */
 
-import { z } from "zod";
+import * as z from "zod";
 import type { CheckedAssets } from "../../assets/check_assets.ts";
 import {
   certificateDetails,

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { valueAt } from "../../definition/json_path.ts";
 import { parseYaml } from "../facts/parse_yaml.ts";
 import type { StoredState } from "../facts/stored_state.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 
 /** What `--json` prints about a {@link Difference}. */
 export const differenceSchema = z.object({

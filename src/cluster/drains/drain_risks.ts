@@ -1,6 +1,6 @@
 /** This folder predicts what stops a drain, and which pods and data a drain would cost. */
 
-import { z } from "zod";
+import * as z from "zod";
 import type { DeepReadonly } from "../../deep_readonly.ts";
 import type { Budget, Expression, PersistentVolume, Pod, Workloads } from "./workloads.ts";
 

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { parseJson } from "../../formats/read_json.ts";
 import type { StateAnswer } from "../facts/state_protocol.ts";
 

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { parseJson, splitApiList } from "../../formats/read_json.ts";
 import { formatTaint } from "../../spec/taints.ts";
 

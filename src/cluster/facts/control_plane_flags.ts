@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { parseYaml } from "./parse_yaml.ts";
 
 /** The programs of a control plane, by their keys in kubeadm's ClusterConfiguration. */

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { DeepReadonly } from "../../deep_readonly.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { parseJson } from "../../formats/read_json.ts";

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { X509Certificate } from "node:crypto";
-import { z } from "zod";
+import * as z from "zod";
 import { sha256 } from "../../assets/digest.ts";
 import { certificateDetails, lifetimeDays } from "../../assets/pki/certificate_details.ts";
 import type { StateAnswer } from "./state_protocol.ts";

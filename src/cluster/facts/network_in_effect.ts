@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { z } from "zod";
+import * as z from "zod";
 import { valueAt } from "../../definition/json_path.ts";
 import { isObject } from "../../json.ts";
 import { parseJson } from "../../formats/read_json.ts";

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import { gunzipText } from "../../formats/gunzip_text.ts";
 import type { SshConnection } from "../../ports.ts";
 import { firewallAnswer } from "../../preflight/preflight_protocol.ts";

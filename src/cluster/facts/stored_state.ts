@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { parseJson } from "../../formats/read_json.ts";
 import { settingsConfigMap } from "../../spec/network/network_files.ts";
 import type { StateAnswer } from "./state_protocol.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { findNetworkProvider } from "../../spec/network/network_providers.ts";
 import type { ClusterSpec } from "../../spec/spec.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { text } from "../text_formats.ts";
 import { object, optional, required } from "./key.ts";
 import { access } from "./mirror_keys.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { durationIn } from "../../formats/duration.ts";
 import { text } from "../text_formats.ts";
 import { defaultsOf, object, optional } from "./key.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type PathFormatName, textFormats } from "../text_formats.ts";
 
 /** What a key that names a file does with it. `src/workspace/` reads each such file, and chooses its guards from this. */

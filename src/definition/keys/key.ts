@@ -3,7 +3,7 @@
  * so the two cannot differ.
  */
 
-import { z } from "zod";
+import * as z from "zod";
 import type { KnownReleases } from "../known_releases.ts";
 
 /** What hakube knows about a key besides its schema. Texts are Markdown for `docs/reference/`. */

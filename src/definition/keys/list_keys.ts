@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { KnownReleases } from "../known_releases.ts";
 import { writtenDefinitionSchema } from "../definition_schema.ts";
 import { type KeyNotes, notesOf } from "./key.ts";

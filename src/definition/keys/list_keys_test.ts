@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { z } from "zod";
+import * as z from "zod";
 import { validDefinition } from "../../../tests/support/fakes/valid_definition.ts";
 import { releaseCatalog } from "../../spec/release_catalog.ts";
 import { object, optional } from "./key.ts";

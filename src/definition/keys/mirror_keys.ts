@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { text } from "../text_formats.ts";
 import { type Key, object, optional, required } from "./key.ts";
 import { file } from "./file_key.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { defaultNetworkProvider } from "../hook_references.ts";
 import { text } from "../text_formats.ts";
 import { object, optional, required } from "./key.ts";

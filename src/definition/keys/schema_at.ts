@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { writtenDefinitionSchema } from "../definition_schema.ts";
 import { type JsonPath, valueAt } from "../json_path.ts";
 import type { Key } from "./key.ts";

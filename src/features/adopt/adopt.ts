@@ -3,7 +3,7 @@
  */
 
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import { replaceSettings } from "../../assets/cluster_record.ts";
 import {
   appliedSettings,

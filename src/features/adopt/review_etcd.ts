@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { KubernetesNode } from "../../cluster/facts/cluster_state.ts";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { valueAt } from "../../definition/json_path.ts";

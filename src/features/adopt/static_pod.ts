@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import type { Flag } from "../../cluster/facts/control_plane_flags.ts";
 import { parseYaml } from "../../cluster/facts/parse_yaml.ts";
 

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { withDeadline } from "../../deadline.ts";
 import { ConnectionError } from "../../errors.ts";
 import { parseJson } from "../../formats/read_json.ts";

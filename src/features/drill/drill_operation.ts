@@ -1,6 +1,6 @@
 /** This folder stops one master after another, and measures what clients of the API notice. */
 
-import { z } from "zod";
+import * as z from "zod";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import type { Work } from "../../cluster/rules/rule.ts";
 import { type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";

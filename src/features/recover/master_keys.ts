@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { formatEncryptionKeys, hasEncryptionKeys } from "../../assets/encryption_keys.ts";
 import { splitCertificates } from "../../assets/pki/certificate_details.ts";
 import { convertPrivateKey, keyPairFromPem, publicKeyToPem } from "../../assets/pki/key_pair.ts";

@@ -3,7 +3,7 @@
  * that only the assets had.
  */
 
-import { z } from "zod";
+import * as z from "zod";
 import { NewSecrets } from "../../assets/new_secrets.ts";
 import { etcd, kubernetesNodes } from "../../cluster/facts/facts.ts";
 import { type LiveCluster, refreshGreetings } from "../../cluster/live_cluster.ts";

@@ -1,6 +1,6 @@
 /** This folder makes one plan for the objects of all add-ons. A master only carries it out. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { recordAddons } from "../../assets/cluster_record.ts";
 import { AddonSession, parseRendered } from "../../cluster/addons/addon_session.ts";
 import {

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { objectTitle } from "../../cluster/addons/addon_objects.ts";
 import type { AddonDifference } from "../../cluster/addons/compare_addons.ts";
 import { formatCount } from "../../text.ts";

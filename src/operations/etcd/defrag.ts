@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { observe } from "../../cluster/observe.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";

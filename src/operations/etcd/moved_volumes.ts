@@ -3,7 +3,7 @@
  * attachment that is marked as attached, so a pod then waits for a disk that is on another node.
  */
 
-import { z } from "zod";
+import * as z from "zod";
 import type { Attachment } from "../../cluster/attachments.ts";
 import { linesIf } from "../../text.ts";
 

@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import { type LiveCluster, refreshGreetings } from "../../cluster/live_cluster.ts";
 import { observe } from "../../cluster/observe.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";

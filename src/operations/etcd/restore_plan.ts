@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { describeDifferences, describeKubernetes } from "../../snapshots/compare_snapshot.ts";
 import { differencesSchema, fileFields, originFields } from "../../snapshots/snapshot_fields.ts";
 import { recordPath, type SnapshotRecord } from "../../snapshots/snapshot_record.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { recordEtcdRevision, replaceEtcdCluster } from "../../assets/cluster_record.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";

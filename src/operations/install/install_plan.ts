@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { assetsOption } from "../../assets/asset_inventory.ts";
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
 import { apiServerAddress, formatEndpoint } from "../../definition/endpoint.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { listNames } from "../../text.ts";

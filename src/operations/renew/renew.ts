@@ -1,7 +1,7 @@
 /** This folder renews certificates, in an order that lets etcd keep its quorum. */
 
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import { unfinishedRecoveryError } from "../../assets/assets_state.ts";
 import { hasUntrustedCAs } from "../../assets/cluster_record.ts";
 import { changesLifetime } from "../../assets/cluster_settings.ts";

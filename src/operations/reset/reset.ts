@@ -2,7 +2,7 @@
  * This folder removes nodes from a cluster and cleans their machines, or destroys the whole cluster.
  */
 
-import { z } from "zod";
+import * as z from "zod";
 import { removedNodes } from "../../assets/orphans.ts";
 import { greetingsOf, type LiveCluster, type LoadedCluster } from "../../cluster/live_cluster.ts";
 import { observe } from "../../cluster/observe.ts";

@@ -1,5 +1,5 @@
 /** What both ways back have in common. */
-import { z } from "zod";
+import * as z from "zod";
 import { amendRecord } from "../../assets/cluster_record.ts";
 import { versionsOf } from "../../assets/versions.ts";
 import type { ComparedCluster } from "../../cluster/compare/compare_live_cluster.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { scriptsField } from "../planned_scripts.ts";
 

@@ -3,7 +3,7 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { z } from "zod";
+import * as z from "zod";
 import { type ClusterRecord, replaceSettings } from "../../assets/cluster_record.ts";
 import {
   appliedSettings,

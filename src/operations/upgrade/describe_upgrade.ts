@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { ClusterDefinition, NodeDefinition } from "../../definition/cluster_definition.ts";
 import { linesIf, listNames } from "../../text.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";

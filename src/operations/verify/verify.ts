@@ -1,6 +1,6 @@
 /** This folder tests from one master that etcd, pods, Services and DNS work. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { findCoordinator } from "../../cluster/coordinator.ts";
 import { blameUnreachable } from "../../cluster/preconditions.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";

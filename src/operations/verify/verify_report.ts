@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { DeepReadonly } from "../../deep_readonly.ts";
 
 /** The checks of `hakube verify`, in order. Their names are the steps of `lib/operations/verify.sh`. */

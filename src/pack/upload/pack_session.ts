@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
 import { urlHost } from "../../definition/endpoint.ts";
 import type { SshConnection } from "../../ports.ts";

@@ -1,5 +1,5 @@
 import { dirname, isAbsolute, join, relative } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import { LocalFiles } from "../../assets/local_files.ts";
 import { localPaths } from "../../assets/local_paths.ts";
 import { earlierApprovals } from "../../earlier/workspace/approvals.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import type { AddonInput } from "../../../definition/keys/addon_keys.ts";
 import { UsageError } from "../../../errors.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { Addon } from "../../../definition/cluster_definition.ts";
 import { fullImageName } from "../../../definition/image_name.ts";
 import { HakubeError, InterruptedError } from "../../../errors.ts";

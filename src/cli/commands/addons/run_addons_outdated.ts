@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { presetVersion, presetWithUrl } from "../../../catalog/presets.ts";
 import type { Addon, ClusterDefinition } from "../../../definition/cluster_definition.ts";
 import { newerVersions } from "../../../download/chart_versions.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { noChecksum } from "../../../definition/addons/unpinned.ts";
 import type { NewValue } from "../../../definition/edit/edit_definition.ts";
 import { jsonDocument } from "../../../json_document.ts";

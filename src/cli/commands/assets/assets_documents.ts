@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { jsonDocument, writtenFileShape } from "../../../json_document.ts";
 
 export const renderReportDocument = jsonDocument("RenderReport", {

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { selectNodes } from "../../../cluster/select_nodes.ts";
 import { ask } from "../../../operations/plan.ts";
 import { formatCount } from "../../../text.ts";

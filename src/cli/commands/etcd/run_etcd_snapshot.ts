@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import { builtInPrograms } from "../../../assets/scripts/library.ts";
 import { assertPathFree } from "../../../snapshots/receive_snapshot.ts";
 import { fileFields, originFields } from "../../../snapshots/snapshot_fields.ts";

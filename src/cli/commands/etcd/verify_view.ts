@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { describeDifferences, describeKubernetes } from "../../../snapshots/compare_snapshot.ts";
 import { differencesSchema, fileFields } from "../../../snapshots/snapshot_fields.ts";
 import { type DocumentFields, jsonDocument } from "../../../json_document.ts";

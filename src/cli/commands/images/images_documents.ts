@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { jsonDocument } from "../../../json_document.ts";
 
 const packageShape = z.object({

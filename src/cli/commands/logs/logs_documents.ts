@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { documentHeader, type JsonDocument, jsonDocument } from "../../../json_document.ts";
 
 const node = z.string().describe("Name of the node.");

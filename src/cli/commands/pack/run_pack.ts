@@ -1,5 +1,5 @@
 import { basename, dirname } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import { quote } from "../../../text.ts";
 import { UsageError } from "../../../errors.ts";
 import { type DocumentFields, jsonDocument } from "../../../json_document.ts";

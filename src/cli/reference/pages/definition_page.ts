@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { sections } from "../../../definition/definition_schema.ts";
 import { defaultText } from "../../../definition/keys/key.ts";
 import { type DefinitionKey, listKeys } from "../../../definition/keys/list_keys.ts";

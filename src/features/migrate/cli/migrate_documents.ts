@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { jsonDocument, problemShape } from "../../../json_document.ts";
 
 const changeShape = z.object({
