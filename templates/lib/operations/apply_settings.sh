@@ -202,9 +202,11 @@ download_kubelet_settings() {
 # kubeadm reads the address of this master from the pod of its API server, and waits one minute for it. A kubelet that has
 # just lost this server can take two minutes to list the new pod. After a restart, it does that at once.
 get_api_server_listed() {
-  if may_fail api_server_is_listed; then return 0; fi
+  local pod
+  pod=$(retry_for 30 api_server_pod --ignore-not-found)
+  if [ -n "$pod" ]; then return 0; fi
   kubelet_service restart
-  needs=kubelet last_pause=0.4 wait_for 180 'the kubelet to list the pod of the API server' api_server_is_listed
+  needs=kubelet last_pause=0.4 wait_for 180 'the kubelet to list the pod of the API server' api_server_pod
 }
 
-api_server_is_listed() { kubectl_admin --namespace=kube-system get pod "kube-apiserver-$node_name" >/dev/null; }
+api_server_pod() { kubectl_admin --namespace=kube-system get pod "kube-apiserver-$node_name" --output=name "$@"; } # [OPTION]

@@ -180,12 +180,28 @@ Deno.test("download_kubelet_settings restarts a master's kubelet only if the API
   await using master = await ScriptedNode.make("apply_settings");
   await master.writeDecisions({});
   await master.addProgram("systemctl", 'echo "$*" && touch /run/pod');
-  await master.addProgram("kubectl", "test -e /run/pod");
+  await master.addProgram(
+    "kubectl",
+    'if [ -e /run/pod ]; then echo pod/kube-apiserver; else echo "$*" | grep --quiet ignore-not-found; fi',
+  );
   await master.addProgram("kubeadm", '[ "$1" = version ] || test -e /run/pod');
   for (const expected of ["restart kubelet\n", ""]) {
     const { code, stdout, stderr } = await master.call("download_kubelet_settings");
     assert.deepEqual({ code, stdout }, { code: 0, stdout: expected }, stderr);
   }
+});
+
+Deno.test("download_kubelet_settings leaves a master's kubelet alone if the API server does not answer", async () => {
+  await using master = await ScriptedNode.make("apply_settings");
+  await master.writeDecisions({});
+  for (const name of ["systemctl", "kubeadm"]) await master.addProgram(name, `echo ${name}`);
+  await master.addProgram("kubectl", "echo connection refused >&2; exit 1");
+  const { code, stdout, stderr } = await master.call(
+    "eval",
+    "has_passed() { true; }; download_kubelet_settings",
+  );
+  assert.deepEqual({ code, stdout }, { code: 1, stdout: "" });
+  assert.match(stderr, /connection refused/);
 });
 
 Deno.test("kube_proxy_object finds each object, also if kubeadm has a directory with patches", async () => {
