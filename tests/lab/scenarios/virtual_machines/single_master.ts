@@ -53,9 +53,10 @@ async function allowSignals(site: VirtualSite, admin: Administrator): Promise<vo
   await expectSuccess(site.run("m0", startPod));
   await expectSuccess(site.run("m0", sendSignal));
   assert.equal(await findHint(), undefined);
-  await expectSuccess(site.run("m0", "apparmor_parser --remove /etc/apparmor.d/runc"));
+  // The pod runs on the worker, because the master has a taint.
+  await expectSuccess(site.run("w0", "apparmor_parser --remove /etc/apparmor.d/runc"));
   assert.match((await site.run("m0", sendSignal)).stderr, /Permission denied/);
-  await expectSuccess(site.run("m0", await findHint() ?? assert.fail("preflight has no hint")));
+  await expectSuccess(site.run("w0", await findHint() ?? assert.fail("preflight has no hint")));
   await expectSuccess(site.run("m0", sendSignal));
 }
 
