@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Administrator, expectSuccess } from "../../cluster/administrator.ts";
 import { gateway, lab, masters, onMachine, run } from "../../cluster/lab.ts";
-import { condaReleases, labVersion } from "../../../support/lab_versions.ts";
+import { labVersion } from "../../../support/lab_versions.ts";
 import { until } from "../../../support/until.ts";
 import { outputOf } from "../../../support/run_program.ts";
 import {
@@ -23,6 +23,7 @@ import { assertHealthy, measureSeconds, untilHealthyStatus } from "./running_clu
 import type { AddMetric } from "../../runner/lab_results.ts";
 import type { Scenario } from "./scenario.ts";
 import { updateTeamCluster } from "./inherited_team.ts";
+import { inheritedVersions, takeBackUpgradeOf } from "./inherited_upgrade.ts";
 
 interface Release extends Origin {
   /** Some of the defaults that have changed since. */
@@ -44,8 +45,7 @@ const previous: Release = {
   needsApplyToRotate: false,
 };
 
-/** The lab does not have to compile these. */
-const [installed = "", upgraded = ""] = condaReleases.slice(-2);
+const [installed = "", upgraded = ""] = inheritedVersions;
 
 /** With etcd 3.6, because the previous release cannot operate 3.5. */
 function previousWith(kubernetesVersion: string): Origin {
@@ -61,7 +61,7 @@ export const compatibilityScenarios: readonly Scenario[] = [
       "The previous release of hakube installs a cluster and takes a snapshot. The current code " +
       "applies its settings, upgrades Kubernetes by a minor release, replaces the key that encrypts " +
       "Secrets, replaces a master, and restores the snapshot. All code that nodes get is in the assets",
-    build: [installed, upgraded],
+    build: inheritedVersions,
     run: operateInherited,
   },
   ...[first, previous].map((release): Scenario => ({
@@ -91,6 +91,15 @@ export const compatibilityScenarios: readonly Scenario[] = [
     build: [],
     run: () => updateTeamCluster(commit),
   })),
+  {
+    id: "upgrade-of-5c4b18c6",
+    title: "Take back an upgrade by 5c4b18c6",
+    what:
+      "This release upgrades a master by a minor release. The current code finds it healthy, and takes the " +
+      "upgrade back. Then it upgrades again, between the two steps of `rotate ca`",
+    build: inheritedVersions,
+    run: () => takeBackUpgradeOf("5c4b18c6"),
+  },
 ];
 
 async function operateInherited(addMetric: AddMetric): Promise<void> {
