@@ -53,7 +53,7 @@ function quoteText(text: string): string {
 
 /** Hides the password of `http://user:password@host`, because messages end up in logs. */
 function hidePassword(text: string): string {
-  return text.replace(/(\/\/[^/:@]*):[^/@]+@/, "$1:***@");
+  return text.replace(/(\/\/[^/:@]*):[^/]+@/, "$1:***@");
 }
 
 function escape(character: string): string {

@@ -81,11 +81,20 @@ function formatFinding(
   const expected = format?.expected ?? "valid";
   const subject = makeFinding === errorAtKey ? "key" : pathLabel(path);
   const text = String(input);
-  const secret = /AGE-SECRET-KEY-|PRIVATE KEY-----/i.exec(text)?.[0].toUpperCase();
-  const message = `${subject} ${quote(secret ? `${secret}...` : text)} is not ${expected}`;
+  const message = `${subject} ${quote(withoutSecret(text))} is not ${expected}`;
   const hint = addonValueHint(path) ?? (format && formatHint(text, format)) ??
     (formatName === "duration" ? exampleHint(path) : undefined);
   return makeFinding(path, format?.rule ?? formatName, message, hint);
+}
+
+/** An error can end up in the log of a CI job, so it leaves out keys and passwords. */
+function withoutSecret(text: string): string {
+  const key = /AGE-SECRET-KEY-|PRIVATE KEY-----/i.exec(text)?.[0].toUpperCase();
+  if (key !== undefined) return `${key}...`;
+  return text.replace(
+    /((?:^|,)(?:(?:pass(?:word2?)?|secret)=|user(?:name)?=[^,%]*%)).+/s,
+    "$1***",
+  );
 }
 
 /** Names the cause. What is hard to see comes first. */
