@@ -47,10 +47,13 @@ export function programsUsing({ path, options }: HostMount): string[] {
   return owners.length > 0 || options.split(",").includes("nofail") ? owners : ["kubelet"];
 }
 
-/** Whether `hakube reset` deletes everything at this path, also on a disk that is mounted there. */
-export function emptiedByReset(path: string): boolean {
-  return /^\/var\/(?:lib\/(?:kubelet|hakube-mirror)|log\/(?:pods|containers))$/.test(path);
-}
+/** `hakube reset` deletes everything in these, also on a disk that is mounted there. */
+export const emptiedDirectories: readonly string[] = [
+  "/var/lib/kubelet",
+  "/var/lib/hakube-mirror",
+  "/var/log/pods",
+  "/var/log/containers",
+];
 
 /** Whether the packages of Kubernetes put files below this path. A node installs them before it mounts disks. */
 export function hidesPackages(path: string): boolean {

@@ -6,7 +6,7 @@ import { quote } from "../../text.ts";
 import { UsageError } from "../../errors.ts";
 import type { DocumentFields } from "../../json_document.ts";
 import { ask, type Operation, type Plan } from "../plan.ts";
-import { emptiedDisksNote } from "./emptied_disks.ts";
+import { cleaningNote, emptiedDirectoriesLine } from "./describe_cleaning.ts";
 import { otherClusterNote, type resetPlanDocument, type ResetRequest } from "./reset.ts";
 import { cleanRun } from "./reset_nodes.ts";
 
@@ -44,7 +44,15 @@ function planDestruction(cluster: LiveCluster, request: DestroyRequest): Plan {
     stages: [{
       title: "clean all machines",
       rescue: "a cluster has to be removable in any state",
-      details: describeDestruction(definition, failures, cluster.nodesOfOtherClusters),
+      details: [
+        ...describeDestruction(
+          definition,
+          failures,
+          cluster.nodesOfOtherClusters,
+          request.purgePackages,
+        ),
+        emptiedDirectoriesLine(request.purgePackages),
+      ],
       // The nodes do not leave the cluster first, because it is destroyed anyway.
       runs: [{ ...cleanRun(names, "lost", request), isLast: true }],
       after: async () => void (retired = await retireClusterRecord(ports, directory)),
@@ -68,18 +76,20 @@ export function describeDestruction(
   definition: ClusterDefinition,
   failures: ReadonlyMap<string, { readonly message: string }>,
   foreign: ReadonlySet<string>,
+  purgePackages = false,
 ): string[] {
-  return allNodes(definition).map(({ nodeName, role, host }) => {
+  return allNodes(definition).map((node) => {
+    const { nodeName, role } = node;
     const failure = failures.get(nodeName);
     if (failure !== undefined) return `${nodeName}: unreachable: ${failure.message}`;
     const data = role === "master" ? " and delete its etcd data" : "";
     return `${nodeName}: clean the machine${data}${foreign.has(nodeName) ? otherClusterNote : ""}${
-      emptiedDisksNote(host)
+      cleaningNote(node, purgePackages)
     }`;
   });
 }
 
-/** Describes what `--all` will do, as JSON. The parameters are those of {@link describeDestruction}. */
+/** Describes what `--all` will do, as JSON. See also {@link describeDestruction}. */
 export function destructionFields(
   definition: ClusterDefinition,
   failures: ReadonlyMap<string, { readonly message: string }>,

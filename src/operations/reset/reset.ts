@@ -27,7 +27,7 @@ import { loadBalancerStages } from "../load_balancers.ts";
 import { ask, type Operation, type Plan, type Stage } from "../plan.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import { noRelease, planAddressRelease } from "../virtual_ip.ts";
-import { emptiedDisksNote } from "./emptied_disks.ts";
+import { cleaningNote, emptiedDirectoriesLine } from "./describe_cleaning.ts";
 import { planReset, type ResetPlan } from "./plan_reset.ts";
 import { removalProcedure, type ResetSettings } from "./reset_nodes.ts";
 
@@ -173,7 +173,13 @@ export function removalStage(cluster: LiveCluster, plan: ResetPlan, removal: Rem
     changes: plan.nodes.some(({ peerUrl }) => peerUrl !== "")
       ? [...removal.names, ...plan.coordinator === undefined ? [] : [plan.coordinator]]
       : removal.names,
-    details: describeReset(plan, removal.settings, allNodes(cluster.spec.definition)),
+    details: [
+      ...describeReset(plan, removal.settings, allNodes(cluster.spec.definition)),
+      ...linesIf([
+        plan.nodes.some(({ unreachable }) => unreachable === undefined),
+        emptiedDirectoriesLine(removal.settings.purgePackages),
+      ]),
+    ],
     runs: removalProcedure(plan, removal.settings),
     effects: plan.coordinator === undefined
       ? []
@@ -264,20 +270,20 @@ export const otherClusterNote = " (belongs to another cluster)";
 /** One line for each node that leaves. */
 export function describeReset(
   { coordinator, nodes }: ResetPlan,
-  { drainSeconds, force }: Pick<ResetSettings, "drainSeconds" | "force">,
+  { drainSeconds, force, purgePackages }: Omit<ResetSettings, "forceQuorumLoss">,
   defined: readonly NodeDefinition[] = [],
 ): string[] {
   const limit = `at most ${drainSeconds} s${force ? ", then delete its pods" : ""}`;
   return nodes.map(({ name, peerUrl, unreachable, isOfOtherCluster }) => {
     const isCleaned = unreachable === undefined;
-    const disks = emptiedDisksNote(defined.find(({ nodeName }) => nodeName === name)?.host);
+    const note = cleaningNote(defined.find(({ nodeName }) => nodeName === name), purgePackages);
     const steps = linesIf(
       [
         coordinator !== undefined,
         `drain${isCleaned ? "" : " if its kubelet still responds"} (${limit})`,
       ],
       [coordinator !== undefined && peerUrl !== "", "remove its etcd member"],
-      [isCleaned, `clean the machine${isOfOtherCluster ? otherClusterNote : ""}${disks}`],
+      [isCleaned, `clean the machine${isOfOtherCluster ? otherClusterNote : ""}${note}`],
       [!isCleaned, `do not clean the machine: ${unreachable}`],
     );
     return `${name}: ${steps.join(", ")}`;

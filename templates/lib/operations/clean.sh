@@ -39,7 +39,8 @@ assert_disks_are_unshared() { # PATH...
   local path
   for path; do
     [ -z "$(other_places "$path")" ] ||
-      die "$path has the same files as $(other_places "$path"), which a reset must keep; unmount $path, and run the same command again"
+      die "emptying $path would also delete files in $(other_places "$path"); copy those that you need to another place," \
+        "unmount $(other_places "$path"), and run the same command again"
   done
 }
 

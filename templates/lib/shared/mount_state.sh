@@ -48,11 +48,14 @@ other_places() { # PATH
   if [[ ! $1 =~ ^/var/(lib/(kubelet|containerd)|log/(pods|containers))$ ]]; then return 0; fi
   awk -v path="$1" '
     function is_inside(inner, outer) { return outer == "/" || index(inner "/", outer "/") == 1 }
-    { disk[NR] = $3; root[NR] = $4; place[NR] = $5; if ($5 == path) own = NR }
+    { disk[NR] = $3; root[NR] = $4; place[NR] = $5 }
+    is_inside(path, $5) && length($5) >= length(place[own]) { own = NR }
     END {
+      directory = root[own] (place[own] == "/" ? path : substr(path, length(place[own]) + 1)) # on its disk
+      sub("^//", "/", directory)
       for (line = 1; own && line <= NR; line++) {
-        is_for_pods = is_inside(place[line], path) || place[line] ~ "^/(run|var/lib/kubelet)/"
-        if (disk[line] == disk[own] && is_inside(root[line], root[own]) && !is_for_pods) print place[line]
+        is_for_pods = is_inside(place[line], path) || place[line] ~ "^/run/|/var/lib/kubelet/"
+        if (disk[line] == disk[own] && is_inside(root[line], directory) && !is_for_pods) print place[line]
       }
     }' /proc/self/mountinfo | sort --unique | paste --serial --delimiters=' '
 }

@@ -41,6 +41,7 @@ sshTest(
     assert.equal(accepted.code, 0, accepted.stderr);
     assert.match(accepted.stderr, /w0: clean the machine \(belongs to another cluster\)/);
     assert.match(accepted.stderr, /m0: clean the machine and delete its etcd data\n/);
+    assert.match(accepted.stderr, /also if a disk is mounted there: \/var\/lib\/kubelet, /);
   },
 );
 

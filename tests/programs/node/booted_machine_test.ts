@@ -114,3 +114,22 @@ Deno.test("a disk that comes late is mounted, and its program starts; one disk u
   ], log);
   assert.match(log, /\/var\/lib\/kubelet would have the same files as \/var\/my-volumes/);
 });
+
+Deno.test("a directory that a reset empties is found at another path, also without a disk of its own", async () => {
+  const { results, log } = await onMachine(
+    { one: {} },
+    {},
+    `places() { echo "= $1: $(bash /site/one.sh other_places /var/lib/kubelet)"; }
+    bind() { mkdir -p "$1" "$2" && mount --bind "$1" "$2"; }
+    bind /var/lib/kubelet/plugins/a /var/lib/kubelet/pods/a; bind /var/lib/kubelet2 /var/beside; bind /var/lib /var/above
+    mount --make-rprivate /var/above; places "no other"
+    bind /var/lib/kubelet/mine /var/alias; places "same disk"
+    mount -t tmpfs tmpfs /var/lib/kubelet; places "new disk"
+    bind /var/lib/kubelet /var/whole; places "new disk twice"`,
+  );
+  assert.deepEqual(
+    results,
+    ["no other: ", "same disk: /var/alias", "new disk: ", "new disk twice: /var/whole"],
+    log,
+  );
+});

@@ -158,7 +158,7 @@ const texts: Readonly<Record<string, (words: string) => SafeText>> = {
         coordinator: "m1",
         nodes: [{ name: "m0", peerUrl: words, unreachable: words, isOfOtherCluster: false }],
       },
-      { drainSeconds: 1, force: false },
+      { drainSeconds: 1, force: false, purgePackages: false },
     )),
   "reset --all": (words) =>
     safeLines(describeDestruction(definition, new Map([["m0", { message: words }]]), new Set())),

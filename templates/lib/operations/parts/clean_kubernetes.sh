@@ -8,7 +8,7 @@ kubernetes_is_gone() {
     die 'an interrupted drill would start the kubelet again'
   fi
   if systemctl is-active kubelet >&2; then die 'the kubelet is still running'; fi
-  [ -z "$(kubernetes_files)" ] || die "these files still exist: $(kubernetes_files | paste --serial --delimiters=' ')"
+  [ -z "$(kubernetes_files)" ] || die "files still exist, such as $(kubernetes_files | sed -n 1p)"
   [ -z "$(kubelet_mounts)" ] || die "still mounted: $(kubelet_mounts | paste --serial --delimiters=' ')"
   [ -z "$(containers)" ] || die "$(containers | wc --lines) containers still exist"
 }
