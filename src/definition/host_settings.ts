@@ -3,7 +3,7 @@ import { sortKeys } from "../json.ts";
 import { findMounts, type HostMount } from "./host_mounts.ts";
 import { hostFileSchema, type HostInput, type MountInput } from "./keys/host_keys.ts";
 import { defaultsOf } from "./keys/key.ts";
-import { mountUnitFile, mountUnitName } from "./mount_unit.ts";
+import { devicePath, mountUnitFile, mountUnitName } from "./mount_unit.ts";
 
 /** What `host` asks of one machine. */
 export interface HostSettings {
@@ -47,7 +47,7 @@ export function completeHost(
       };
     },
   );
-  const files = [...userFiles, ...mounts.map(mountUnitFile)];
+  const files = [...userFiles, ...mounts.map((mount) => mountUnitFile(mount, mounts))];
   const host: HostSettings = {
     packages: [...new Set(both("packages"))],
     services,
@@ -72,7 +72,9 @@ function inMountOrder(entries: readonly MountInput[]): MountInput[] {
   );
   // A directory that is bound to another path may be on one of the disks, so it comes after them.
   const isBound = (mount: MountInput): boolean =>
-    byPath.some(({ path }) => path !== mount.path && `${mount.device}/`.startsWith(`${path}/`));
+    byPath.some(({ path }) =>
+      path !== mount.path && `${devicePath(mount.device)}/`.startsWith(`${path}/`)
+    );
   const isLate = ({ path }: MountInput): boolean =>
     byPath.some((other) => isBound(other) && `${path}/`.startsWith(`${other.path}/`));
   return [...byPath.filter((mount) => !isLate(mount)), ...byPath.filter(isLate)];

@@ -3,6 +3,14 @@ import { durationPattern } from "../formats/duration.ts";
 /** One part of a path on a node. It cannot be `.` or `..`. systemd writes a dash in the name of a mount as `\x2d`. */
 const fileName = "\\.?[\\w@+](?:[\\w.@:+-]|\\\\x[2-9a-f][0-9a-f])*";
 
+/** Names without spaces, such as that of a device, a volume or an export. Not a device that lacks its `/dev/`. */
+const plainDevice = String
+  .raw`(?!(?:x?v|s)d[a-z]\d*$|nvme\d\w+$|dev/)[\w/[](?:[\w.@:=/[\]+,%-]|\\x[0-9a-f]{2})*`;
+
+/** People choose labels, shares and directories freely. A space before a slash means a whole line of fstab. */
+const namedDevice = String
+  .raw`(?!.* /)(?:(?:PART)?(?:LABEL|UUID)=|ID=|/(?!dev/)|[\w.-]+:/)(?:[ -[\]-~\u00a1-\u2027\u3001-\ud7ff]|\\040)+(?<! |\\040)`;
+
 /** Formats for the keys of `host` and `etcd`. See `text_formats.ts`. */
 export const machineTextFormats = {
   "package": {
@@ -57,24 +65,30 @@ export const machineTextFormats = {
     ],
   },
   "device": {
-    pattern:
-      /^(?=.{1,200}$)(?!(?:x?v|s)d[a-z]\d*$|nvme\d\w+$|dev\/)[\w/[](?:[\w.@:=/[\]+,%-]|\\x[0-9a-f]{2})*$/,
+    pattern: new RegExp(`^(?=.{1,200}$)(?:${plainDevice}|${namedDevice})$`),
     expected: 'a device such as "/dev/disk/by-label/data" or "UUID=…"',
   },
   "mount-path": {
     pattern: /^(?=.{1,200}$)(?:\/(?!\.\.?(?:\/|$))[ -.0-[\]-~\u00a1-\u2027\u3001-\ud7ff]+)+(?<! )$/,
     expected: 'a directory on the node, such as "/var/lib/etcd"',
-    advice: [[/^[^/]/, "start with a slash"], [/.\/$/, "remove the last slash"]],
+    advice: [[/^[^/]/, "start with a slash"], [/.\/$/, "remove the last slash"], [
+      /\/\.\.?(?:\/|$)/,
+      'write the path without "." and ".."',
+    ]],
   },
   "file-system": {
     pattern: /^(?!swap$)[a-z0-9][\w.-]{0,30}$/,
     expected: 'the type of a file system, such as "ext4"',
   },
   "mount-options": {
-    pattern: /^(?!(?:.*,)?(?:pass(?:word2?)?|secret)=)[\w.,@:=/%+"-]{1,300}$/,
+    pattern:
+      /^(?!(?:.*,)?(?:(?:pass(?:word2?)?|secret)=|user(?:name)?=[^,]*%))[\w.,@:=/%+"-]{1,300}$/,
     expected: 'options such as "noatime,nodev"',
     advice: [[
-      /pass|secret/,
+      /secret=/,
+      "boot scripts must not contain secrets: name a file on the node, with secretfile=",
+    ], [
+      /pass|user(?:name)?=[^,]*%/,
       "boot scripts must not contain secrets: name a file on the node, with credentials=",
     ], [/\s/, "remove the spaces"]],
   },

@@ -24,10 +24,12 @@ export function mountUnitName(path: string): string {
 }
 
 /** Turns `LABEL=data` into the link that udev makes. Before release 256, systemd waits for a disk only by such a path. */
-export function devicePath(device: string): string {
-  const [, tag, value = ""] = /^((?:PART)?(?:LABEL|UUID)|ID)=(.+)$/.exec(device) ?? [];
+export function devicePath(written: string): string {
+  // In fstab, this stands for a space. `blkid` prints the value of a tag in quotes.
+  const device = written.replaceAll("\\040", " ");
+  const [, tag, , value = ""] = /^((?:PART)?(?:LABEL|UUID)|ID)=(["']?)(.+)\2$/.exec(device) ?? [];
   if (tag === undefined) return device;
-  const name = value.replaceAll(/[^\w#+.:=@\\-]/gu, escapeBytes);
+  const name = value.replaceAll(/[^\w#+.:=@\\\P{ASCII}-]/gu, escapeBytes);
   return `/dev/disk/by-${tag.toLowerCase()}/${name}`;
 }
 
@@ -52,8 +54,11 @@ export function optionValues(options: readonly string[], name: string): string[]
   );
 }
 
-/** Writes the unit. A machine without the disk still boots, so that people can log in. */
-export function mountUnitFile(mount: MountInput): HostFile {
+/**
+ * Writes the unit. A machine without the disk still boots, so that people can log in.
+ * @param all the entries of the same node
+ */
+export function mountUnitFile(mount: MountInput, all: readonly MountInput[] = []): HostFile {
   const options = mountOptions(mount.options);
   const lines = [
     "# Written by hakube.",
@@ -62,7 +67,7 @@ export function mountUnitFile(mount: MountInput): HostFile {
       What: [devicePath(mount.device)],
       Where: [mount.path],
       Type: [mount.type],
-      Options: [[...options, ...needsNetworkOption(mount, options) ? ["_netdev"] : []].join()],
+      Options: [[...options, ...needsNetworkOption(mount, all) ? ["_netdev"] : []].join()],
       TimeoutSec: optionValues(options, "x-systemd.mount-timeout"),
       ReadWriteOnly: options.includes("x-systemd.rw-only") ? ["yes"] : [],
     }),
@@ -104,13 +109,22 @@ export function unitFor(name: string): string {
   return name.startsWith("/dev/") ? `${escapePath(name)}.device` : mountUnitName(name);
 }
 
-/** systemd knows by the type that a mount needs the network. Without a type, or with iSCSI, only this option tells it. */
-function needsNetworkOption(
-  { device, type = "" }: MountInput,
-  options: readonly string[],
-): boolean {
-  if (options.includes("_netdev") || /^(?:nfs4?|cifs|smb3|ceph|glusterfs)$/.test(type)) {
-    return false;
-  }
-  return parseExport(device) !== undefined || device.startsWith("/dev/disk/by-path/ip-");
+/** systemd knows by the type that a mount needs the network. Without a type, or with iSCSI, only an option tells it. */
+function isKnownAsRemote({ type = "", options }: MountInput): boolean {
+  return mountOptions(options).includes("_netdev") ||
+    /^(?:nfs4?|cifs|smb3|ceph|glusterfs)$/.test(type);
+}
+
+function needsNetworkOption(mount: MountInput, all: readonly MountInput[]): boolean {
+  return !isKnownAsRemote(mount) && needsNetwork(mount, all);
+}
+
+/** That includes a mount from or into one that needs it. Otherwise the network and this mount would wait for each other. */
+function needsNetwork(mount: MountInput, all: readonly MountInput[]): boolean {
+  const [device, others] = [devicePath(mount.device), all.filter((other) => other !== mount)];
+  const isUsed = ({ path }: MountInput): boolean =>
+    [device, mount.path].some((place) => `${place}/`.startsWith(`${path}/`));
+  return isKnownAsRemote(mount) || parseExport(device) !== undefined ||
+    device.startsWith("/dev/disk/by-path/ip-") ||
+    others.some((other) => isUsed(other) && needsNetwork(other, others));
 }

@@ -5,15 +5,26 @@ import { textFormat, type TextFormatName, textFormats } from "./text_formats.ts"
 const examples: Readonly<Record<TextFormatName, { accepts: string[]; rejects: string[] }>> = {
   "file-mode": { accepts: ["0640", "0000"], rejects: ["640", "0666", "4755"] },
   "device": {
-    accepts: ["/dev/sdb", "UUID=1a-2b", "files.example:/a", "tmpfs"],
-    rejects: ["sdb", "-o", "/dev/a b"],
+    accepts: [
+      "/dev/sdb",
+      "UUID=1a-2b",
+      "files.example:/a",
+      "tmpfs",
+      'UUID="1a-2b"',
+      "LABEL=my\\040Données",
+      "//nas/My Share$",
+    ],
+    rejects: ["sdb", "-o", "/dev/a b", "LABEL=a /srv ext4", "LABEL=a\nb", "//nas/a\\"],
   },
   "mount-path": {
     accepts: ["/data", "/opt/a-b c"],
     rejects: ["/", "data", "/a/", "/a/..", "/a\\b"],
   },
   "file-system": { accepts: ["ext4", "fuse.sshfs"], rejects: ["swap", "ext 4"] },
-  "mount-options": { accepts: ["noatime,size=10%"], rejects: ["ro, nodev", "password=a"] },
+  "mount-options": {
+    accepts: ["noatime,size=10%"],
+    rejects: ["ro, nodev", "password=a", "ro,user=a%b"],
+  },
   "schema-reference": { accepts: ["https://a/b.json", "../x.json"], rejects: ["a b", ""] },
   "file-url": {
     accepts: ["https://a.example/b%2Fc/raw?ref=v1&path=/d", "http://[fd00::1]:80/a@1/b.yaml"],

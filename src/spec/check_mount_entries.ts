@@ -2,9 +2,8 @@
 
 import { posix } from "node:path";
 import type { LocatedHost } from "../definition/definition_draft.ts";
-import { errorAt, type FindingAt, warningAt } from "../definition/finding.ts";
-import { emptiedByReset, hidesPackages, type HostMount } from "../definition/host_mounts.ts";
-import type { JsonPath } from "../definition/json_path.ts";
+import { errorAt, type FindingAt } from "../definition/finding.ts";
+import { emptiedDirectories, type HostMount } from "../definition/host_mounts.ts";
 import {
   devicePath,
   mountOptions,
@@ -13,6 +12,7 @@ import {
   parseExport,
 } from "../definition/mount_unit.ts";
 import { linesIf } from "../text.ts";
+import { findMountRisks, type MountEntry } from "./mount_risks.ts";
 import type { NodeSpec } from "./spec.ts";
 
 /** @param affected the nodes that get these entries */
@@ -28,16 +28,12 @@ export function checkMountEntries(
     const entry = { at: [...path, "mounts", index], target, device, type, options };
     const ofPath = checkPath(entry, targets.indexOf(target) < index, affected);
     if (ofPath.length > 0) return ofPath;
-    return [...checkOptions(entry), ...checkSharing(entry, affected, all), ...findRisks(entry)];
+    return [
+      ...checkOptions(entry),
+      ...checkSharing(entry, affected, all),
+      ...findMountRisks(entry),
+    ];
   });
-}
-
-interface Entry {
-  readonly at: JsonPath;
-  readonly target: string;
-  readonly device: string;
-  readonly type: string;
-  readonly options: readonly string[];
 }
 
 /** hakube keeps a copy of the unit under a longer name, and a file name has at most 255 bytes. */
@@ -48,7 +44,7 @@ const usedEarly =
   /^\/(?:(?:etc|proc|sys|dev|run|(?:usr\/)?(?:s?bin|lib(?:64|exec)?))(?:\/|$)|(?:usr|var|var\/lib|root)$|var\/(?:lib|log)\/hakube)/;
 
 function checkPath(
-  { at, target }: Entry,
+  { at, target }: MountEntry,
   isRepeated: boolean,
   nodes: readonly NodeSpec[],
 ): FindingAt[] {
@@ -90,7 +86,7 @@ const onlyInFstab: readonly (readonly [RegExp, string])[] = [
   [/^x-systemd\.(?:wants-mounts-for|graceful-option)=|^x-initrd\.mount$/, "remove it"],
 ];
 
-function checkOptions({ at, options }: Entry): FindingAt[] {
+function checkOptions({ at, options }: MountEntry): FindingAt[] {
   return options.flatMap((option) =>
     onlyInFstab.filter(([pattern]) => pattern.test(option)).map(([, hint]) =>
       errorAt(
@@ -103,34 +99,9 @@ function checkOptions({ at, options }: Entry): FindingAt[] {
   );
 }
 
-function findRisks({ at, target, device, type, options }: Entry): FindingAt[] {
-  const warn = (key: string, message: string, hint?: string): FindingAt[] => [
-    warningAt([...at, ...key ? [key] : []], "harmful-setting", message, hint),
-  ];
-  const isLost = target === "/var/lib/etcd" &&
-    [type, ...options].some((word) => /^(?:tmpfs|ramfs|ro)$/.test(word));
-  return [
-    ...isLost ? warn("", "with this mount, etcd cannot keep its data over a boot") : [],
-    .../^\/dev\/(?:(?:[shv]|xv)d[a-z]+\d*|nvme\d+n\d+(?:p\d+)?|dm-\d+|md1\d\d)$/.test(device)
-      ? warn(
-        "device",
-        `${device} can be another disk after the next boot`,
-        "use LABEL= or UUID=, or a link in /dev/disk/by-id; lsblk --fs shows labels and UUIDs",
-      )
-      : [],
-    ...hidesPackages(target)
-      ? warn(
-        "path",
-        `the packages of Kubernetes fill ${target} before this disk is mounted, so a new node cannot be installed`,
-        "mount the disk at a directory of its own, such as /opt/data, or set it up with the machine",
-      )
-      : [],
-  ];
-}
-
 /** Two mounts that show the same files would overwrite each other's data, and a reset of one would empty the other. */
 function checkSharing(
-  { at, target, device }: Entry,
+  { at, target, device }: MountEntry,
   affected: readonly NodeSpec[],
   all: readonly NodeSpec[],
 ): FindingAt[] {
@@ -177,7 +148,7 @@ function mountsOf({ node }: NodeSpec): readonly HostMount[] {
 }
 
 function belongsToOneNode(path: string): boolean {
-  return ["/var/lib/etcd", "/var/lib/containerd"].includes(path) || emptiedByReset(path);
+  return ["/var/lib/etcd", "/var/lib/containerd", ...emptiedDirectories].includes(path);
 }
 
 /** A directory inside another mount is normal, unless that mount belongs to the cluster or it is the same disk again. */
@@ -230,6 +201,16 @@ function sourceOf(mount: HostMount, mounts: readonly HostMount[]): Source {
     optionValues(mountOptions(options), name)
   );
   // A name such as tmpfs is a new file system each time.
-  const disk = device.startsWith("/") ? posix.normalize(device) : `${device} at ${path}`;
+  const disk = device.startsWith("/") ? diskName(device) : `${device} at ${path}`;
   return { disk, directory: directory(...subvolume), isOnServer: false };
+}
+
+/** Gives one name to the spellings that mean the same disk on every node. */
+function diskName(device: string): string {
+  const path = posix.resolve(device);
+  if (/^\/dev\/disk\/by-(?:part)?uuid\//.test(path)) return path.toLowerCase();
+  const [, group, volume] = /^\/dev\/(?!mapper\/|md\/|shm\/)([^/]+)\/([^/]+)$/.exec(path) ?? [];
+  if (group === undefined || volume === undefined) return path;
+  // LVM doubles each dash in these two names.
+  return `/dev/mapper/${[group, volume].map((name) => name.replaceAll("-", "--")).join("-")}`;
 }

@@ -15,6 +15,9 @@ Deno.test("two mounts must not show the same files, however they are spelled", (
   const shared = [
     ["LABEL=data /var/lib/kubelet", "LABEL=data /opt/volumes"],
     ["LABEL=data /a", "/dev/disk/by-label/data /b"],
+    ['LABEL="data" /a', "/dev/disk/by-label/data/ /b"],
+    ["UUID=ab-cd /a", "UUID=AB-CD /b"],
+    ["/dev/my-vg/lv /a", "/dev/mapper/my--vg-lv /b"],
     ["UUID=1-2 /var/lib/containerd", "UUID=1-2 /var/lib/kubelet"],
     ["LABEL=data /srv/data", "/srv/data /var/lib/kubelet bind"],
     ["LABEL=data /var/lib/kubelet", "/var/lib/kubelet/volumes /opt/volumes bind"],
@@ -71,6 +74,13 @@ Deno.test("an option that only fstab knows is refused, and a risky name or place
       "/dev/sdb /a",
       "/dev/nvme1n1p2 /a",
       "/dev/xvdf /a",
+      "LABEL= /a",
+      "label=a /a",
+      "3e6be9de-8139-11d1-9106-a43f08d823a6 /a",
+      "LABEL=a /a x-systemd.devicetimeout=5",
+      "LABEL=a /a x-systemd.device-timeout=banana",
+      "LABEL=a /a x-systemd.after=kubelet.service",
+      "LABEL=a /var/lib/etcd ro",
       "LABEL=a /opt",
       "LABEL=a /opt/cni",
     ]

@@ -39,7 +39,7 @@ const mountSchema = object({
   }),
   options: optional(z.union([text("mount-options"), z.array(text("mount-options")).max(50)]), {
     meaning:
-      "Options for `mount`, as a list or with commas. With `nofail`, pods also start without this disk.",
+      "Options for `mount`, as a list or with commas. With `nofail`, pods also start without this disk, unless etcd, containerd or the kubelet keep their data on it.",
     example: "noatime",
   }),
 });

@@ -9,6 +9,10 @@ import { runProgram } from "../../support/run_program.ts";
 const entries = [
   "LABEL=data auto noatime",
   "LABEL=a/b,c%d[1] ext4 nofail",
+  'UUID="0b1c-77" xfs nodev',
+  "LABEL='a' xfs nodev",
+  "LABEL=my\\040Données ext4 nodev",
+  "//nas/backup$ cifs nodev",
   "UUID=0b1c-77 xfs nodev,x-systemd.rw-only",
   "PARTLABEL=etcd ext4 x-systemd.mount-timeout=5min",
   "PARTUUID=5e0f-01 ext4 x-systemd.device-timeout=5min",
@@ -64,4 +68,16 @@ Deno.test("a mount from a server waits for the network, also without a type", ()
   ];
   const local = ["LABEL=a:b", "/dev/disk/by-path/pci-0000:00:1f.2-ata-1", "tmpfs"];
   assert.deepEqual([...remote, ...local].filter(waits), remote);
+});
+
+Deno.test("a mount from or into a mount of the network waits for the network too", () => {
+  const mounts = [
+    { device: "LABEL=iscsi", path: "/srv/data", options: "_netdev" },
+    { device: "/srv/data/a", path: "/a", options: "bind" },
+    { device: "/a/b", path: "/b", options: "bind" },
+    { device: "LABEL=inside", path: "/srv/data/inside" },
+    { device: "/srv/database", path: "/local", options: "bind" },
+  ];
+  const local = mounts.filter((mount) => !mountUnitFile(mount, mounts).text.includes("_netdev"));
+  assert.deepEqual(local.map(({ path }) => path), ["/local"]);
 });

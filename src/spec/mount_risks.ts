@@ -1,0 +1,79 @@
+/** Finds entries of `host.mounts` that are valid, but probably do not do what their author wants. */
+
+import { type FindingAt, warningAt } from "../definition/finding.ts";
+import { hidesPackages } from "../definition/host_mounts.ts";
+import type { JsonPath } from "../definition/json_path.ts";
+
+/** An entry as it is written, with its options one by one. */
+export interface MountEntry {
+  readonly at: JsonPath;
+  readonly target: string;
+  readonly device: string;
+  readonly type: string;
+  readonly options: readonly string[];
+}
+
+/** The key that the warning is about, or none for the whole entry. */
+type Risk = readonly [applies: boolean, key: string, message: string, hint?: string];
+
+/** Lists the warnings for one entry. */
+export function findMountRisks(entry: MountEntry): FindingAt[] {
+  return [...risksOfDevice(entry), ...risksOfPath(entry), ...risksOfOptions(entry)]
+    .filter(([applies]) => applies)
+    .map(([, key, message, hint]) =>
+      warningAt([...entry.at, ...key ? [key] : []], "harmful-setting", message, hint)
+    );
+}
+
+function risksOfDevice({ device }: MountEntry): Risk[] {
+  const hint =
+    "use LABEL= or UUID=, or a link in /dev/disk/by-id; lsblk --fs shows labels and UUIDs";
+  const kernelName = /^\/dev\/(?:(?:[shv]|xv)d[a-z]+\d*|nvme\d+n\d+(?:p\d+)?|dm-\d+|md1\d\d)$/;
+  const noDisk = /^(?:[A-Z]+=$|(?:part)?(?:label|uuid)=|[\da-fA-F]{4,8}(?:-[\da-fA-F]{4,12})+$)/;
+  return [
+    [kernelName.test(device), "device", `${device} can be another disk after the next boot`, hint],
+    [noDisk.test(device), "device", `the node will find no disk by the name ${device}`, hint],
+  ];
+}
+
+function risksOfPath({ target, type, options }: MountEntry): Risk[] {
+  const isEtcd = target === "/var/lib/etcd";
+  return [
+    [
+      isEtcd && /^(?:tmpfs|ramfs)$/.test(type),
+      "",
+      "with this mount, etcd cannot keep its data over a boot",
+    ],
+    [isEtcd && options.includes("ro"), "", "with this mount, etcd cannot write its data"],
+    [
+      hidesPackages(target),
+      "path",
+      `the packages of Kubernetes fill ${target} before this disk is mounted, so a new node cannot be installed`,
+      "mount the disk at a directory of its own, such as /opt/data, or set it up with the machine",
+    ],
+  ];
+}
+
+/** Those of systemd.mount(5). The times are those of systemd.time(7). */
+const systemdOption =
+  /^x-systemd\.(?:(?:requires|wants|before|after|(?:wanted|required)-by|(?:requires|wants)-mounts-for|graceful-option)=.+|(?:device|mount|idle)-timeout=(?:infinity|(?:[\d.]+(?:[um]?s|[um]?sec|seconds?|m|min|minutes?|h|hr|hours?|d|days?)?)+)|device-bound(?:=.+)?|automount|makefs|growfs|pcrfs|rw-only)$/;
+
+const waitsForCluster =
+  /^x-systemd\.(?:after|requires|wants)=(?:(?:kubelet|containerd|etcd)\.service|multi-user\.target)$/;
+
+function risksOfOptions({ options }: MountEntry): Risk[] {
+  return options.filter((option) => option.startsWith("x-systemd.")).flatMap((option): Risk[] => [
+    [
+      !systemdOption.test(option),
+      "options",
+      `systemd does not understand the option ${option}`,
+      "for the names and values, see: man systemd.mount",
+    ],
+    [
+      waitsForCluster.test(option) && !options.includes("nofail"),
+      "options",
+      `with ${option}, this mount and that unit wait for each other at a boot`,
+      "remove the option, or add nofail if pods do not need this mount",
+    ],
+  ]);
+}
