@@ -32,6 +32,9 @@ const { values: { only }, positionals: [runs = "3"] } = parseArgs({
 /** The lab does not have to compile these. */
 const [first = "", second = "", third = ""] = condaReleases.slice(-3);
 
+/** This gives about five requests a second. Each starts curl, on the same cores as the nodes that are measured. */
+const clientPause = 0.3;
+
 type Versions = readonly [kubernetes: string, etcd: string];
 
 /** `share` is the goal, relative to the last release. */
@@ -106,7 +109,7 @@ async function upgrade(
 ): Promise<void> {
   await settle(command, admin);
   await render(admin, command, versions);
-  const client = await SteadyClient.start(`${admin.directory}/kubeconfig`);
+  const client = await SteadyClient.start(`${admin.directory}/kubeconfig`, undefined, clientPause);
   await comparison.take(`${name}, ${program}`, [...command, "upgrade", "--yes"], admin.directory);
   const report = await client.stop();
   assertNothingLost(report);

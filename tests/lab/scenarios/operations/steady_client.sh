@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 #
-# steady_client.sh SERVER DIRECTORY
+# steady_client.sh SERVER DIRECTORY PAUSE
 #
 # Increments a number in the cluster and reads it back until the file DIRECTORY/stop exists. Each request uses a new
 # connection. Prints one line per request: milliseconds since 1970, `write` or `read`, then `ok`, `failed` or `lost`,
-# and the reason. For a write that is `ok`, the last word is the revision.
+# and the reason. For a write that is `ok`, the last word is the revision. PAUSE is the seconds after each read.
 set -uo pipefail
-server=$1 directory=$2
+server=$1 directory=$2 pause=$3
 readonly address=$server/api/v1/namespaces/default/configmaps
 
 request() {
@@ -57,5 +57,5 @@ until [ -e "$directory/stop" ]; do
   else
     report read failed "$response"
   fi
-  sleep 0.1
+  sleep "$pause"
 done

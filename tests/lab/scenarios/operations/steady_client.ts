@@ -52,10 +52,10 @@ export class SteadyClient {
   /** Until the last report. */
   #watchRestarts = 0;
 
-  private constructor(directory: string, { server, enter }: ClientNetwork) {
+  private constructor(directory: string, { server, enter }: ClientNetwork, pause: number) {
     SteadyClient.#running.add(this);
     this.#directory = directory;
-    const [nsenter = "", ...args] = [...enter, "bash", program, server, directory];
+    const [nsenter = "", ...args] = [...enter, "bash", program, server, directory, `${pause}`];
     this.#process = new Deno.Command(nsenter, { args, stdin: "null", stdout: "piped" }).spawn();
     this.#reading = this.#read();
     const object =
@@ -71,8 +71,11 @@ export class SteadyClient {
     ]);
   }
 
-  /** @param kubeconfig path of a kubeconfig with a client certificate */
-  static async start(kubeconfig: string, network = lab): Promise<SteadyClient> {
+  /**
+   * @param kubeconfig path of a kubeconfig with a client certificate
+   * @param pause seconds after each pair of a write and a read
+   */
+  static async start(kubeconfig: string, network = lab, pause = 0.1): Promise<SteadyClient> {
     const directory = await Deno.makeTempDir({ prefix: "hakube-client-" });
     const document = parse(await Deno.readTextFile(kubeconfig));
     const { cluster } = document.clusters[0];
@@ -85,7 +88,7 @@ export class SteadyClient {
     for (const [name, base64] of Object.entries(files)) {
       await Deno.writeFile(`${directory}/${name}`, Buffer.from(base64, "base64"), { mode: 0o600 });
     }
-    return new SteadyClient(directory, network);
+    return new SteadyClient(directory, network, pause);
   }
 
   /** Waits until the watch has shown all writes so far. @returns the results since the last report */
