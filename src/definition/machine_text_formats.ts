@@ -81,8 +81,7 @@ export const machineTextFormats = {
     expected: 'the type of a file system, such as "ext4"',
   },
   "mount-options": {
-    pattern:
-      /^(?!(?:.*,)?(?:(?:pass(?:word2?)?|secret)=|user(?:name)?=[^,]*%))[\w.,@:=/%+"-]{1,300}$/,
+    pattern: /^(?!(?:.*,)?(?:pass(?:word2?)?|secret)=)[\w.,@:=/%+"-]{1,300}$/,
     expected: 'options such as "noatime,nodev"',
     advice: [[
       /secret=/,

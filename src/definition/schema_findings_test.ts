@@ -16,7 +16,7 @@ Deno.test("the error about a password in the definition does not repeat it", () 
   });
   for (
     const keys of [
-      ...["ro,password=hunter22", "user=a%hunter22,ro", "secret=hunter22"].map(mount),
+      ...["ro,password=hunter22", "user=a%hunter22, ro", "secret=hunter22"].map(mount),
       { proxy: { http: "http://a:hunter22@proxy.example:3128" } },
       { mirrors: { etcdReleases: "https://a:hun@hunter22@mirror.example/etcd" } },
     ]

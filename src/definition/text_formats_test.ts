@@ -23,7 +23,7 @@ const examples: Readonly<Record<TextFormatName, { accepts: string[]; rejects: st
   "file-system": { accepts: ["ext4", "fuse.sshfs"], rejects: ["swap", "ext 4"] },
   "mount-options": {
     accepts: ["noatime,size=10%"],
-    rejects: ["ro, nodev", "password=a", "ro,user=a%b"],
+    rejects: ["ro, nodev", "password=a"],
   },
   "schema-reference": { accepts: ["https://a/b.json", "../x.json"], rejects: ["a b", ""] },
   "file-url": {

@@ -30,6 +30,7 @@ export function checkMountEntries(
     if (ofPath.length > 0) return ofPath;
     return [
       ...checkOptions(entry),
+      ...checkLogin(entry),
       ...checkSharing(entry, affected, all),
       ...findMountRisks(entry),
     ];
@@ -76,14 +77,14 @@ const onlyInFstab: readonly (readonly [RegExp, string])[] = [
     "write nofail instead: pods then start without this mount, and the node keeps trying it",
   ],
   [
-    /^x-systemd\.(?:makefs|growfs|pcrfs)$/,
+    /^x-systemd\.(?:makefs|growfs|pcrfs|validatefs)$/,
     "prepare the file system yourself, or in the hook preinstall",
   ],
   [
     /^x-systemd\.(?:wanted|required)-by=/,
     "give that unit a drop-in with RequiresMountsFor, in host.files",
   ],
-  [/^x-systemd\.(?:wants-mounts-for|graceful-option)=|^x-initrd\.mount$/, "remove it"],
+  [/^x-systemd\.wants-mounts-for=|^x-initrd\.mount$/, "remove it"],
 ];
 
 function checkOptions({ at, options }: MountEntry): FindingAt[] {
@@ -97,6 +98,20 @@ function checkOptions({ at, options }: MountEntry): FindingAt[] {
       )
     )
   );
+}
+
+/**
+ * mount.cifs takes a password after the name of the user. The format of the key allows that, because stored definitions
+ * have it, and commands that change nothing must still open them.
+ */
+function checkLogin({ at, options }: MountEntry): FindingAt[] {
+  if (!options.some((option) => /^user(?:name)?=.*%/.test(option))) return [];
+  return [errorAt(
+    [...at, "options"],
+    "mount-option",
+    "the name of the user is followed by a password",
+    "boot scripts must not contain secrets: name a file on the node, with credentials=",
+  )];
 }
 
 /** Two mounts that show the same files would overwrite each other's data, and a reset of one would empty the other. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { brokenRules } from "../../tests/support/in_process/definition_problems.ts";
+import { brokenRules, textProblems } from "../../tests/support/in_process/definition_problems.ts";
 
 /** Each mount is `DEVICE PATH [OPTIONS]`. */
 function hostWith(...lines: string[]) {
@@ -65,10 +65,9 @@ Deno.test("an option that only fstab knows is refused, and a risky name or place
   ) {
     assert.deepEqual(rules(hostWith(`nas:/a /srv/a noatime,${option}`)), ["mount-option"], option);
   }
-  assert.deepEqual(
-    rules(hostWith("LABEL=a /srv/a defaults,nofail,x-systemd.device-timeout=10s")),
-    [],
-  );
+  for (const option of ["device-timeout=10s", "mount-timeout=1w", "graceful-option=usrquota"]) {
+    assert.deepEqual(rules(hostWith(`LABEL=a /srv/a defaults,nofail,x-systemd.${option}`)), []);
+  }
   for (
     const line of [
       "/dev/sdb /a",
@@ -88,4 +87,13 @@ Deno.test("an option that only fstab knows is refused, and a risky name or place
     assert.match(rules(hostWith(line)).join(), /^warning: ?harmful-setting$/, line);
   }
   assert.deepEqual(rules(hostWith("/dev/mapper/vg-a /opt/c", "/dev/vg/b /opt/cni2")), []);
+});
+
+Deno.test("a password after a user's name stops only commands that change settings, and is not repeated", () => {
+  const keys = hostWith("//nas/a /srv/a ro,user=a%hunter22");
+  const at = "mount-option /host/mounts/0/options";
+  assert.deepEqual(brokenRules(keys), [at]);
+  assert.deepEqual(brokenRules(keys, { changesSettings: false }), [`warning:${at}`]);
+  const problems = textProblems(JSON.stringify({ masters: ["10.0.0.1"], ...keys }));
+  assert.doesNotMatch(JSON.stringify(problems), /hunter22/);
 });

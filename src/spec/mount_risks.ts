@@ -56,7 +56,7 @@ function risksOfPath({ target, type, options }: MountEntry): Risk[] {
 
 /** Those of systemd.mount(5). The times are those of systemd.time(7). */
 const systemdOption =
-  /^x-systemd\.(?:(?:requires|wants|before|after|(?:wanted|required)-by|(?:requires|wants)-mounts-for|graceful-option)=.+|(?:device|mount|idle)-timeout=(?:infinity|(?:[\d.]+(?:[um]?s|[um]?sec|seconds?|m|min|minutes?|h|hr|hours?|d|days?)?)+)|device-bound(?:=.+)?|automount|makefs|growfs|pcrfs|rw-only)$/;
+  /^x-systemd\.(?:(?:requires|wants|before|after|(?:wanted|required)-by|(?:requires|wants)-mounts-for|graceful-option)=.+|(?:device|mount|idle)-timeout=(?:infinity|(?:[\d.]+(?:[um]?s|[um]?sec|seconds?|m|min|minutes?|h|hr|hours?|d|days?|w|weeks?|M|months?|y|years?)?)+)|device-bound(?:=.+)?|automount|makefs|growfs|pcrfs|validatefs|rw-only)$/;
 
 const waitsForCluster =
   /^x-systemd\.(?:after|requires|wants)=(?:(?:kubelet|containerd|etcd)\.service|multi-user\.target)$/;
