@@ -36,11 +36,12 @@ deletable() {
 }
 
 assert_disks_are_unshared() { # PATH...
-  local path
+  local path places
   for path; do
-    [ -z "$(other_places "$path")" ] ||
-      die "emptying $path would also delete files in $(other_places "$path"); copy those that you need to another place," \
-        "unmount $(other_places "$path"), and run the same command again"
+    places=$(other_places "$path") || die "cannot tell from /proc/self/mountinfo which other files emptying $path would delete"
+    [ -z "$places" ] ||
+      die "emptying $path would also delete files in $places; copy those that you need to another place," \
+        "unmount $places, and run the same command again"
   done
 }
 
@@ -149,7 +150,10 @@ mirror_parts() {
 
 mirror_is_gone() { [ -z "$(mirror_parts)" ] || die "these files still exist: $(mirror_parts)"; }
 
-remove_mirror() { mirror_parts | delete_paths; }
+remove_mirror() {
+  assert_disks_are_unshared /var/lib/hakube-mirror
+  mirror_parts | delete_paths
+}
 
 # ---------------------------------------------------------------------------------------------------------
 # firewall: removes the rules that `hakube install --open-firewall` has added to ufw or firewalld

@@ -43,17 +43,21 @@ is_used_by_pod() { # PATH
 is_unused_cache() { [ "$1" = /var/lib/containerd ] && [ ! -e /etc/kubernetes/kubelet.conf ]; } # PATH
 
 # A reset empties the directories of the cluster. This prints the other mounts that would lose their files with one of
-# them. Only the node can tell that two names mean the same disk.
+# them. Only the node can tell that two names mean the same disk. It fails if it does not find the directory's disk.
 other_places() { # PATH
-  if [[ ! $1 =~ ^/var/(lib/(kubelet|containerd)|log/(pods|containers))$ ]]; then return 0; fi
-  awk -v path="$1" '
+  local path
+  if [[ ! $1 =~ ^/var/(lib/(kubelet|containerd|hakube-mirror)|log/(pods|containers))$ ]]; then return 0; fi
+  path=$(realpath --canonicalize-missing "$1") || return # kubeadm follows a symbolic link
+  path=${path// /\\040} awk '
+    BEGIN { path = ENVIRON["path"] }
     function is_inside(inner, outer) { return outer == "/" || index(inner "/", outer "/") == 1 }
     { disk[NR] = $3; root[NR] = $4; place[NR] = $5 }
     is_inside(path, $5) && length($5) >= length(place[own]) { own = NR }
     END {
+      if (!own) exit 1
       directory = root[own] (place[own] == "/" ? path : substr(path, length(place[own]) + 1)) # on its disk
       sub("^//", "/", directory)
-      for (line = 1; own && line <= NR; line++) {
+      for (line = 1; line <= NR; line++) {
         is_for_pods = is_inside(place[line], path) || place[line] ~ "^/run/|/var/lib/kubelet/"
         if (disk[line] == disk[own] && is_inside(root[line], directory) && !is_for_pods) print place[line]
       }

@@ -125,11 +125,18 @@ Deno.test("a directory that a reset empties is found at another path, also witho
     mount --make-rprivate /var/above; places "no other"
     bind /var/lib/kubelet/mine /var/alias; places "same disk"
     mount -t tmpfs tmpfs /var/lib/kubelet; places "new disk"
-    bind /var/lib/kubelet /var/whole; places "new disk twice"`,
+    bind /var/lib/kubelet /var/whole; places "new disk twice"
+    umount /var/whole /var/lib/kubelet; mv /var/lib/kubelet "/var/new place"; ln -s "/var/new place" /var/lib/kubelet; places link`,
   );
   assert.deepEqual(
     results,
-    ["no other: ", "same disk: /var/alias", "new disk: ", "new disk twice: /var/whole"],
+    [
+      "no other: ",
+      "same disk: /var/alias",
+      "new disk: ",
+      "new disk twice: /var/whole",
+      "link: /var/alias",
+    ],
     log,
   );
 });

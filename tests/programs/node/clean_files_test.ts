@@ -1,5 +1,6 @@
 // needs: node namespaces
 import assert from "node:assert/strict";
+import { emptiedDirectories } from "../../../src/definition/host_mounts.ts";
 import { ScriptedNode } from "../../support/node/scripted_node.ts";
 
 const journal = '{"event":"fact","name":"etcdClusterId","value":"7"}\n';
@@ -74,4 +75,21 @@ Deno.test("clean removes the keys first, and empties directories at which a disk
   );
   assert.equal(code, 0, stderr);
   assert.equal(stdout, "/etc/kubernetes/pki/ca.crt\n");
+});
+
+Deno.test("clean guards each directory that the plan calls emptied, and stops if it cannot tell", async () => {
+  await using master = await masterWithFiles();
+  for (const path of [...emptiedDirectories, "/var/lib/containerd"]) {
+    const share = `mkdir -p ${path} /var/twin; mount --bind ${path} /var/twin`;
+    const { code, stderr } = await master.call(
+      "eval",
+      `${share}; assert_disks_are_unshared ${path}`,
+    );
+    assert.equal(code, 1, path);
+    assert.match(stderr, new RegExp(`emptying ${path} would also delete files in /var/twin;`));
+  }
+  await master.write("/var/lib/hakube-mirror/pack", "");
+  await master.addProgram("awk", "exit 2");
+  assert.match((await master.call("remove_mirror")).stderr, /cannot tell/);
+  assert.equal((await master.call("mirror_is_gone")).code, 1);
 });
