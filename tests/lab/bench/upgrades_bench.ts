@@ -32,7 +32,7 @@ const { values: { only }, positionals: [runs = "3"] } = parseArgs({
 /** The lab does not have to compile these. */
 const [first = "", second = "", third = ""] = condaReleases.slice(-3);
 
-/** This gives about five requests a second. Each starts curl, on the same cores as the nodes that are measured. */
+/** This gives four to five requests a second. Each starts curl, on the same cores as the nodes that are measured. */
 const clientPause = 0.3;
 
 type Versions = readonly [kubernetes: string, etcd: string];
