@@ -2,7 +2,7 @@
 # Part of the step host-settings: mounts disks. Each entry of host.mounts is a unit of systemd among the node's files.
 
 start_mount() { # UNIT
-  local path program stopped=() code=0 twin=''
+  local path program stopped=() problem=''
   path=$(mount_path "$1")
   assert_mount_hides_nothing "$1"
   if mountpoint --quiet "$path"; then return 0; fi
@@ -14,13 +14,26 @@ start_mount() { # UNIT
       stopped+=("$program")
     fi
   done
-  if is_unused_cache "$path"; then put_cache_aside "$path"; fi
-  timeout 180 systemctl start "$1" || code=$?
-  if [ $code = 0 ]; then twin=$(other_places "$path"); fi
-  if [ -n "$twin" ]; then systemctl stop "$1"; fi
+  # Whatever goes wrong here, the programs have to start again.
+  if is_unused_cache "$path" && ! put_cache_aside "$path"; then
+    problem="cannot put the old files of $path aside"
+  elif ! timeout 180 systemctl start "$1"; then
+    problem="cannot mount $path: $(journalctl --unit="$1" --lines=5 --output=cat || true)"
+  else
+    problem=$(sharing_problem "$path")
+    if [ -n "$problem" ]; then systemctl stop "$1" || true; fi
+  fi
   for program in "${stopped[@]}"; do systemctl start "$program"; done
-  [ $code = 0 ] || die "cannot mount $path: $(journalctl --unit="$1" --lines=5 --output=cat)"
-  [ -z "$twin" ] || die "$path would have the same files as $twin; give it a disk or a directory of its own"
+  [ -z "$problem" ] || die "$problem"
+}
+
+sharing_problem() { # PATH
+  local places
+  if ! places=$(other_places "$1"); then
+    echo "cannot tell from /proc/self/mountinfo whether $1 has files of its own"
+  elif [ -n "$places" ]; then
+    echo "$1 would have the same files as $places; give it a disk or a directory of its own"
+  fi
 }
 
 needs_mount() { # PROGRAM UNIT
@@ -40,7 +53,7 @@ assert_mount_hides_nothing() { # UNIT
 # Someone may have imported images that no registry has.
 put_cache_aside() { # PATH
   if has_files "$1/io.containerd.content.v1.content/blobs"; then
-    mv --backup=numbered --no-target-directory "$1" "$1.old"
+    mv --backup=numbered --no-target-directory "$1" "$1.old" || return
     echo "the old images are in $1.old, which you can delete"
   else
     rm -rf --one-file-system "$1"

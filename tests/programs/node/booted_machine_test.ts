@@ -115,6 +115,20 @@ Deno.test("a disk that comes late is mounted, and its program starts; one disk u
   assert.match(log, /\/var\/lib\/kubelet would have the same files as \/var\/my-volumes/);
 });
 
+Deno.test("if the check of a new disk cannot decide, the disk is unmounted and its program runs again", async () => {
+  const mounts = [{ device: "/var/disks/a", path: "/var/lib/kubelet", options: "bind" }];
+  const { results, log } = await onMachine(
+    { one: { mounts } },
+    { "systemd/system/kubelet.service": "[Service]\nExecStart=sleep infinity\n" },
+    `mkdir -p /var/disks/a; systemctl start kubelet
+    awk() { [[ $* != *mountinfo ]] && command awk "$@"; }; export -f awk
+    bash /site/one.sh apply_host_settings
+    echo "= $? $(systemctl is-active kubelet) $(findmnt /var/lib/kubelet)"`,
+  );
+  assert.deepEqual(results, ["1 active "], log);
+  assert.match(log, /cannot tell from \S+ whether \/var\/lib\/kubelet has files of its own/);
+});
+
 Deno.test("a directory that a reset empties is found at another path, also without a disk of its own", async () => {
   const { results, log } = await onMachine(
     { one: {} },
