@@ -100,8 +100,11 @@ export async function preflightInputs(
   };
 }
 
-/** Timeout for measuring one node, after it is connected. */
-const nodeSeconds = 60;
+/**
+ * Timeout for measuring one node, after it is connected. A small machine that is busy with its pods can need more than
+ * a minute. This only ends the wait for a program that hangs, because SSH notices a dead connection by itself.
+ */
+const nodeSeconds = 180;
 
 /** Measures all nodes in parallel, and leaves no changes on them. An unreachable node is a finding like any other. */
 export async function runPreflight(options: PreflightOptions): Promise<PreflightReport> {
