@@ -78,7 +78,7 @@ export const timelineDocument = jsonDocument("Timeline", {
   commands: ["logs"],
   meaning: "With `--timeline`: when each step ran on each node.",
 }, {
-  runs: z.array(runShape).describe("Runs of each node's last installation."),
+  runs: z.array(runShape).describe("Runs of the last command that changed each node."),
   skipped: z.array(z.object({
     node,
     reason: z.string().describe("Why there is no timeline."),

@@ -23,7 +23,7 @@ import type { LogsOptions } from "./run_logs.ts";
 const defaultColumns = 100;
 
 /**
- * `hakube logs --timeline`: load, log in, read the journals of the last installation, draw them on one time scale.
+ * `hakube logs --timeline`: load, log in, read the journals of the last command, draw them on one time scale.
  * Nodes without a journal are skipped with a warning.
  * @returns the exit code: 5 when a node is unreachable, 7 when one has no runs
  */
@@ -71,7 +71,7 @@ function printTimeline(
   const others = new Set(runs.filter((run) => !drawn.includes(run)).map(({ node }) => node));
   if (others.size > 0) {
     terminal.err(
-      safe`not shown, because their last run belongs to an earlier installation: ${
+      safe`not shown, because their last run belongs to an earlier command: ${
         [...others].join(", ")
       }\n`,
     );
@@ -105,7 +105,7 @@ interface Scale extends Span {
 }
 
 /**
- * Draws the runs of one installation on a time scale, with one bar per step.
+ * Draws the runs of one command on a time scale, with one bar per step.
  * @param columns width of the chart
  * @returns the lines; none when there are no runs
  */
@@ -120,7 +120,7 @@ export function timelineChart(runs: readonly RunTimeline[], columns: number): st
     columns: Math.max(minBarColumns, columns - labels - 2 - figureColumns),
   };
   const lines = [
-    `installation ${installationId(first.runId)}, started ${scale.begin.toISOString()}`,
+    `command ${installationId(first.runId)}, started ${scale.begin.toISOString()}`,
     "",
     `${" ".repeat(labels)}  ${axis(scale)}${heading}`,
     ...rows.map((row) =>
@@ -188,10 +188,12 @@ function summary(runs: readonly RunTimeline[], scale: Scale): string[] {
     .toSorted((one, other) => one.end.getTime() - other.end.getTime()).at(-1);
   const offset = last === undefined ? "" : secondsBetween(scale.begin, last.end).toFixed(1);
   const lastNode = last === undefined ? "" : `; last node to finish: ${last.node} at +${offset}`;
-  const steps = slowestSteps(runs).slice(0, maxSlowestSteps).map((step) => {
+  const slowest = slowestSteps(runs).slice(0, maxSlowestSteps);
+  const nameColumns = Math.max(16, ...slowest.map(({ name }) => name.length));
+  const steps = slowest.map((step) => {
     const { name, longest, median, nodes } = step;
     const seconds = `${longest.toFixed(1)} s`.padStart(9);
-    const time = `  ${name.padEnd(16)}${seconds} on ${runLabel(step)}`;
+    const time = `  ${name.padEnd(nameColumns)}${seconds} on ${runLabel(step)}`;
     return nodes > 1 ? `${time}, median of ${nodes} nodes: ${median.toFixed(1)} s` : time;
   });
   return [`total: ${scaleSeconds(scale).toFixed(1)} s${lastNode}`, "slowest steps:", ...steps];

@@ -31,7 +31,7 @@ const runs = [
 
 Deno.test("timelineChart() draws the steps of all runs on one time scale", () => {
   assert.deepEqual(timelineChart(runs, 72), [
-    "installation 20261123t120000-0a1b2c3d, started 2026-11-23T12:00:00.000Z",
+    "command 20261123t120000-0a1b2c3d, started 2026-11-23T12:00:00.000Z",
     "",
     "              0 s          20 s      40 s   start  duration",
     "m0            ──────────────                 +0.0    20.0 s  ok",
