@@ -37,7 +37,7 @@ const parts: Readonly<Record<BenchPart, (programs: BenchPrograms) => Promise<Sam
   addons: benchAddons,
 };
 
-const partsForUsers: readonly BenchPart[] = ["idle", "addons"];
+const partsForUsers: readonly BenchPart[] = ["idle"];
 
 /** Each of these is a program of its own, which gets the rest of the command line. */
 const suites = [
