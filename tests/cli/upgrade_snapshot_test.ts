@@ -3,6 +3,7 @@ import { Buffer } from "node:buffer";
 import { sha256 } from "../../src/assets/digest.ts";
 import { valueAt } from "../../src/definition/json_path.ts";
 import { exitCodes } from "../../src/errors.ts";
+import { nodePaths } from "../../src/spec/node_paths.ts";
 import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 import { documentsIn } from "../support/json_documents.ts";
 import { protobufField, sealedSnapshot, snapshotWith } from "../support/samples/sealed_snapshot.ts";
@@ -66,6 +67,30 @@ Deno.test("a clone without the snapshot takes an intact copy from the masters, a
     /does not exist[^]*"m1" has sent a snapshot with another checksum[^]*--snapshot FILE/,
   );
   assert.deepEqual(localFiles(cluster), []);
+});
+
+Deno.test("a plan warns if it ends the way back from a minor upgrade, and names a replaced master", async () => {
+  const cluster = await SimulatedCluster.install();
+  const plan = async (...words: string[]) => (await cluster.succeed(...words, "--dry-run")).stderr;
+  const warning = /warning: afterwards, hakube rollback cannot go back to Kubernetes 1\.36\.\d+/;
+  assert.doesNotMatch(await plan("reset", "m2"), warning);
+
+  await nextVersion(cluster, "1.37.3", attached);
+  await cluster.succeed("apply", "--yes");
+  assert.match(await plan("reset", "m2"), warning);
+  assert.doesNotMatch(await plan("reset", "w0"), warning);
+
+  cluster.wipe("m2");
+  const replacing = await plan("apply");
+  assert.match(replacing, /m2 takes the place of the lost machine .*, also as a member of etcd/);
+  assert.match(replacing, warning);
+
+  await cluster.succeed("apply", "--yes");
+  const command = ["kube-controller-manager", `--cluster-signing-cert-file=${nodePaths.signingCA}`];
+  const controlPlane = `\x1e${JSON.stringify({ spec: { containers: [{ command }] } })}`.repeat(3);
+  const empty = { given: "", network: "", cluster: "", kubelet: "", kubeProxy: "" };
+  cluster.answers = { settings: { ...empty, controlPlane } };
+  assert.match(await plan("rotate", "ca"), warning);
 });
 
 Deno.test("the plan of a restore names moved volumes, or all if the API does not answer", async () => {

@@ -16,7 +16,7 @@ import { planRemoval, removalStage } from "../reset/reset.ts";
 import { workersAtOnce } from "../rollout/pace.ts";
 import { assertFilesAreReadable } from "../settings/settings_in_steps.ts";
 import { settingsStage } from "../settings/settings.ts";
-import { recordProgress } from "../upgrade/last_upgrade.ts";
+import { lostWayBack, recordProgress } from "../upgrade/last_upgrade.ts";
 import { changedNodes, isEmpty } from "../upgrade/plan_upgrade.ts";
 import { etcdSettingsStage, upgradeStage } from "../upgrade/upgrade_stage.ts";
 import { scriptedNodes } from "./differences.ts";
@@ -36,7 +36,12 @@ export async function stagesOf(task: Task, situation: Situation): Promise<Stage[
     case "install":
       return [
         ...await joiningStages(situation, task.names),
-        await scriptStage(situation, compared ? "install" : "run the boot scripts", task.names),
+        await scriptStage(
+          situation,
+          compared ? "install" : "run the boot scripts",
+          task.names,
+          describeJoining(situation),
+        ),
       ];
     case "fix":
       return [await scriptStage(situation, "repair with the boot script", task.names)];
@@ -168,17 +173,32 @@ async function joiningStages(situation: Situation, names: readonly string[]): Pr
   return joining.length === 0 || isInTime ? [] : await loadBalancerStages(cluster, spec, joining);
 }
 
+/** Says what the boot scripts do to the cluster, if that is more than adding a node. */
+function describeJoining(situation: Situation): string[] {
+  const { cluster, differences: { replaced }, tasks } = situation;
+  const masters = joiningMasters(situation);
+  return [
+    ...replaced.filter((name) => !namesIn(tasks, "remove").includes(name)).map((name) =>
+      `${name} takes the place of the lost machine with that name${
+        masters.includes(name) ? ", also as a member of etcd" : ""
+      }`
+    ),
+    ...masters.length > 0 ? lostWayBack(cluster) : [],
+  ];
+}
+
 function scriptStage(
   { cluster, request, compared, installation, tasks, differences: { postponed } }: Situation,
   title: string,
   names: readonly string[],
+  notes: readonly string[] = [],
 ): Promise<Stage> {
   const isFixed = ({ fixedBy, node = "" }: Difference): boolean =>
     fixedBy === "dns" || fixedBy === "boot-script" && names.includes(node);
   const isOnlyOne = installation !== undefined && !hasTask(tasks, "update");
   return bootScriptStage(cluster, names.length === 0 ? [] : selectNodes(cluster.spec, names), {
     title,
-    reasons: compared?.differences.filter(isFixed).map(describeDifference) ?? [],
+    reasons: [...compared?.differences.filter(isFixed).map(describeDifference) ?? [], ...notes],
     postponed,
     skipsRehearsal: request.rehearsal === "skip",
     planned: isOnlyOne ? installation : undefined,

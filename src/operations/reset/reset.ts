@@ -25,6 +25,7 @@ import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { drainForecastFields, withDrainForecast } from "../drain_forecast.ts";
 import { loadBalancerStages } from "../load_balancers.ts";
 import { ask, type Operation, type Plan, type Stage } from "../plan.ts";
+import { lostWayBack } from "../upgrade/last_upgrade.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import { noRelease, planAddressRelease } from "../virtual_ip.ts";
 import { cleaningNote, emptiedDirectoriesLine } from "./describe_cleaning.ts";
@@ -164,13 +165,14 @@ export async function planRemoval(
 
 /** Removes the nodes of the plan, one after another. */
 export function removalStage(cluster: LiveCluster, plan: ResetPlan, removal: Removal): Stage {
+  const removesMember = plan.nodes.some(({ peerUrl }) => peerUrl !== "");
   return {
     title: "remove from the cluster",
     rescue: plan.coordinator === undefined || removal.settings.forceQuorumLoss
       ? "the user accepts the loss of etcd, or the machines are not in this cluster"
       : undefined,
     // Without a dead member, the other masters can afford a restart again.
-    changes: plan.nodes.some(({ peerUrl }) => peerUrl !== "")
+    changes: removesMember
       ? [...removal.names, ...plan.coordinator === undefined ? [] : [plan.coordinator]]
       : removal.names,
     details: [
@@ -179,6 +181,7 @@ export function removalStage(cluster: LiveCluster, plan: ResetPlan, removal: Rem
         plan.nodes.some(({ unreachable }) => unreachable === undefined),
         emptiedDirectoriesLine(removal.settings.purgePackages),
       ]),
+      ...removesMember ? lostWayBack(cluster) : [],
     ],
     runs: removalProcedure(plan, removal.settings),
     effects: plan.coordinator === undefined

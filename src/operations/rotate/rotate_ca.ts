@@ -12,6 +12,7 @@ import { nodePaths } from "../../spec/node_paths.ts";
 import type { Operation } from "../plan.ts";
 import { renewalRuns } from "../renew/renew_certificates.ts";
 import type { Run } from "../stage_runs.ts";
+import { lostWayBack } from "../upgrade/last_upgrade.ts";
 import { rotate, type RotationDescription } from "./rotate_shared_key.ts";
 import { linesIf, quoteAll } from "../../text.ts";
 import { PreconditionError } from "../../errors.ts";
@@ -40,9 +41,10 @@ export function rotateCA(finish: boolean): Operation {
         finish,
         cluster.spec.definition.autoscaling !== undefined,
       );
-      return described.removesCAs
-        ? described
-        : { ...described, lines: [...described.lines, ...await noteOtherNodes(cluster)] };
+      return described.removesCAs ? described : {
+        ...described,
+        lines: [...described.lines, ...await noteOtherNodes(cluster), ...lostWayBack(cluster)],
+      };
     },
     runs: renewAll,
     whyOldKeyStays: () =>

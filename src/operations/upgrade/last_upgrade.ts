@@ -204,3 +204,13 @@ export function recordProgress(
     ({ lastUpgrade }) => lastUpgrade && { lastUpgrade: { ...lastUpgrade, ...progress } },
   );
 }
+
+/** A line for the plan of a change after which the snapshot of the last upgrade no longer fits: other masters, or other CAs. */
+export function lostWayBack({ assets }: Pick<LiveCluster, "assets">): string[] {
+  const { from, to, snapshot } = assets.clusterRecord?.lastUpgrade ?? {};
+  if (from === undefined || to === undefined || snapshot === undefined) return [];
+  if (minorVersion(from.kubernetesVersion) === minorVersion(to.kubernetesVersion)) return [];
+  return [
+    `warning: afterwards, hakube rollback cannot go back to Kubernetes ${from.kubernetesVersion}`,
+  ];
+}
