@@ -31,7 +31,10 @@ export function checkSources(
     findings.add("sources", `cannot download ${name} from ${url}: ${downloadProblem(url, result)}`);
   }
   if (absentPackages.length > 0) {
-    findings.add("distribution-packages", `not installed: ${absentPackages.join(", ")}`);
+    findings.add(
+      "distribution-packages",
+      `hakube will install from the distribution: ${absentPackages.join(", ")}`,
+    );
   }
 }
 

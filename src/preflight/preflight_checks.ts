@@ -99,7 +99,7 @@ export const preflightChecks = {
 
   "hostname": warning(
     "the node's name as hostname",
-    "change the hostname, or logs show another name than kubectl; the cluster works anyway",
+    "the cluster works anyway; change the hostname only if logs should show the same name as kubectl",
   ),
   "hostname-unique": warning("a unique hostname", "give each machine the name of its node"),
   "machine-id": warning(
@@ -178,7 +178,7 @@ export const preflightChecks = {
   ),
   "distribution-packages": info(
     "the distribution's packages, if there are mirrors",
-    "the node needs a source for them, or a pack with --distribution-mirror",
+    "nothing to do if the node reaches its distribution's packages; otherwise, use a pack with --distribution-mirror",
   ),
   "load-balancer-name": error(
     "a name for masterLoadBalancerAddress that every node can resolve",

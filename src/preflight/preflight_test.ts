@@ -341,7 +341,7 @@ Deno.test("checkMeasurements() reports the same reason for nodes that fail alike
 Deno.test("checkMeasurements() lists the packages that must come from the distribution", () => {
   const measurement = { ...nodeMeasurement(w0), absentPackages: ["conntrack", "socat"] };
   assert.deepEqual(found([measurement]), [
-    "info distribution-packages w0: not installed: conntrack, socat",
+    "info distribution-packages w0: hakube will install from the distribution: conntrack, socat",
   ]);
 });
 

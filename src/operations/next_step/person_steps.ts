@@ -69,11 +69,12 @@ function reachNode(diagnosis: Diagnosis, cause: Cause): NextStep | undefined {
   if (failure.failure !== "unreachable" || isWorking) {
     return byPerson(cause, `make the login to ${node} work again; to see why it fails`, login);
   }
-  const message = `switch ${node} on, or write its new privateIP into the definition`;
+  const message =
+    `switch ${node} on, put a new machine at its address, or write its new privateIP into the definition`;
   return listed !== undefined && canReset(diagnosis, node)
     ? byPerson(
       cause,
-      `${message}; only if it is lost`,
+      `${message}; only to remove it for good`,
       afterRender(diagnosis, `hakube reset DEFINITION ${node}`),
     )
     : byPerson(cause, message);
