@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { outputOf } from "../../../support/run_program.ts";
+import { agePair } from "../../../support/samples/team.ts";
 import { ChartServers } from "../../../support/servers/chart_servers.ts";
 import { Administrator, expectSuccess } from "../../cluster/administrator.ts";
 import { gateway, inNetwork, labProgram, onMachine } from "../../cluster/lab.ts";
@@ -24,8 +25,9 @@ export async function updateTeamCluster(commit: string): Promise<void> {
     expectSuccess(admin.hakube(...line.split(" "), "--identity-file=age.key"));
 
   await servers.publish("shop", "1.0.0", template);
-  await shell('cp -p "$0/ca.crt" "$0/login" .; echo first >note; age-keygen -o age.key');
-  const recipient = (await shell("age-keygen -y age.key")).trim();
+  await shell('cp -p "$0/ca.crt" "$0/login" .; echo first >note');
+  const { identity, recipient } = await agePair();
+  await Deno.writeTextFile(`${cwd}/age.key`, `${identity}\n`, { mode: 0o600 });
   const { mirrors } = admin.definition as { mirrors: object };
   await admin.redefine({
     recipients: [recipient],
