@@ -7,7 +7,7 @@ variables:
   GIT_DEPTH: 0
 
 default:
-  image: node:24-bookworm
+  image: node:26-bookworm
   before_script:
     - git clone --quiet "$HAKUBE_SOURCE" /tmp/hakube
     - git -C /tmp/hakube checkout --quiet "$HAKUBE_VERSION"

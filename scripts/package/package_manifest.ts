@@ -1,7 +1,7 @@
 import { hakubeVersion } from "../../src/version.ts";
 import type { NpmPackage } from "../release/npm_packages.ts";
 
-/** The Deno that runs the npm package. */
+/** The Deno that runs the npm package. It must also be published as a crate, because the list of licenses is made from that. */
 export const packagedDeno = "2.9.6";
 
 /** Optional native parts of ssh2. If package.json named them, the installation would need a C++ compiler. */
@@ -24,6 +24,7 @@ export function packageManifest(packages: readonly Pick<NpmPackage, "name" | "ve
     license: "Apache-2.0",
     private: true,
     type: "module",
+    engines: { node: ">=26" },
     os: ["linux", "darwin"],
     bin: { hakube: "scripts/package/hakube" },
     files: [

@@ -6,13 +6,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-static void stop(int signal) {
-  (void)signal;
+static void stop(int) {
   _exit(0);
 }
 
-static void reap(int signal) {
-  (void)signal;
+static void reap(int) {
   while (waitpid(-1, NULL, WNOHANG) > 0) {
   }
 }

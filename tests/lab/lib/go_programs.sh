@@ -63,11 +63,11 @@ conformance_programs() {
 
 # kubernetes_release FUNCTION DIRECTORY/ VERSION
 kubernetes_release() {
-  local program flags version=$3 toolchain=local
+  local program flags version=$3
   flags=$(version_flags "$3")
-  if [ "$3" = "${candidate%-*}" ]; then version=$candidate toolchain=go$candidate_go; fi
+  if [ "$3" = "${candidate%-*}" ]; then version=$candidate; fi
   for program in $kubernetes_programs; do
-    GOTOOLCHAIN=$toolchain "$1" "$2$program" "k8s.io/kubernetes@v$version" "./cmd/$program" "$flags"
+    "$1" "$2$program" "k8s.io/kubernetes@v$version" "./cmd/$program" "$flags"
   done
 }
 

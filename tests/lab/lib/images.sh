@@ -52,7 +52,8 @@ crane() { "$tools_bin/crane" "$@" --insecure >"$work/crane.log" 2>&1 || die "cra
 # common_images: builds the images that all releases share
 common_images() {
   local tag
-  gcc -DVERSION="\"$pause\"" -Os -static -s -o "$work/pause-program" "$lab/files/pause.c"
+  # This is C23. The demo also runs with the GCC of Debian 12, which knows that standard only by the name of its draft.
+  gcc -std=gnu2x -DVERSION="\"$pause\"" -Os -static -s -o "$work/pause-program" "$lab/files/pause.c"
   program_layer pause pause "$work/pause-program"
   program_layer coredns coredns "$bin/coredns"
   network_tools "$work/network-tools"

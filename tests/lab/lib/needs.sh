@@ -2,7 +2,7 @@
 # What this host needs in addition to what machines need: program and Debian or Ubuntu package, one per
 # line
 
-go_minor=26 # the oldest version that can build these programs
+go_minor=27 # the newest release of Kubernetes needs it
 
 audience=tests # or demo
 

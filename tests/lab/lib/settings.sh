@@ -17,15 +17,15 @@ declare -A other_releases=(
   [1.31.4]='1.11.3 3.10' [1.32.3]='1.11.3 3.10' [1.33.4]='1.12.0 3.10' [1.34.3]='1.12.1 3.10.1'
   [1.35.12]='1.13.1 3.10.1' [1.36.8]='1.14.2 3.10.2' [1.38.0]='1.15.0 3.10.2'
 )
-# This release is not published as a Go module, so it is built from its last release candidate, which needs a newer
-# Go. Its programs call themselves by the number of the release, because hakube installs no others.
-candidate=1.38.0-rc.0 candidate_go=1.27.3
+# This release is not published as a Go module, so it is built from its last release candidate. Its programs call
+# themselves by the number of the release, because hakube installs no others.
+candidate=1.38.0-rc.0
 conda_releases='1.31.4 1.32.3 1.33.4 1.34.3'
 # conda-forge also has this earlier patch of its newest release. Only the test of a rollback needs it, and only for apt.
 earlier_patch=1.34.0
 other_releases[$earlier_patch]=${other_releases[${conda_releases##* }]}
 # The client for conda-forge, and what a prebuilt site takes from there besides Kubernetes.
-rattler=0.30.0 conda_cni_plugins=1.3.0 conda_crane=0.21.6
+rattler=0.30.2 conda_cni_plugins=1.3.0 conda_crane=0.21.6
 kubernetes_programs='kubeadm kubectl kube-proxy kube-scheduler kube-apiserver kube-controller-manager kubelet'
 # The default for Kubernetes 1.31 to 1.33, and what kubeadm 1.37 installs by itself.
 older_etcd=3.5.33 newer_etcd=3.7.0

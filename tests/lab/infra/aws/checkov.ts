@@ -3,7 +3,7 @@ import { outputOf, runProgram } from "../../../support/run_program.ts";
 import { cached } from "../../../support/tool_cache.ts";
 
 /** The version of the security scanner. */
-const checkovVersion = "3.3.30";
+const checkovVersion = "3.4.20";
 
 /** checkov's result for a directory. Findings are sorted, in the format `CHECK RESOURCE`. */
 export interface ScanResult {
