@@ -1,8 +1,15 @@
 import * as z from "zod";
 
-/** Regular expression sources for one address. */
+/** The source of a regular expression for one IPv4 address. */
 export const ipv4Source = withoutAnchors(z.regexes.ipv4);
-export const ipv6Source = withoutAnchors(z.regexes.ipv6);
+
+/**
+ * The source of a regular expression for one IPv6 address. It leaves out the spelling that ends in an IPv4 address, such as
+ * `::ffff:10.0.0.1`, which zod accepts. Whoever writes that usually means the IPv4 address, and gets this advice.
+ */
+export const ipv6Source = `(?![0-9a-fA-F:]*\\.)${withoutAnchors(z.regexes.ipv6)}`;
+
+const ipv6Pattern = new RegExp(`^${ipv6Source}$`);
 
 function withoutAnchors({ source }: RegExp): string {
   return source.replace(/^\^|\$$/g, "");
@@ -15,7 +22,7 @@ export function isIpv4(text: string): boolean {
 
 /** Whether a text is an IPv6 address, without brackets and without a zone. */
 export function isIpv6(text: string): boolean {
-  return z.regexes.ipv6.test(text);
+  return ipv6Pattern.test(text);
 }
 
 /** Whether a text is an address of either family. */

@@ -29,6 +29,12 @@ Deno.test("isIpv6() accepts no zone, no brackets and no second ::", () => {
   deepEqual(["fe80::1%eth0", "[::1]", "1::2::3", "1:2:3", "::g", "10.0.0.1"].filter(isIpv6), []);
 });
 
+Deno.test("an IPv6 address that ends in an IPv4 address is no address, and is in no range", () => {
+  const texts = ["::ffff:10.0.0.1", "64:ff9b::192.0.2.1", "1:2:3:4:5:6:10.0.0.1"];
+  deepEqual(texts.filter(isIpv6), []);
+  deepEqual(texts.filter((text) => contains("::/0", text)), []);
+});
+
 Deno.test("normalizeAddresses() gives equal addresses the same text", () => {
   equal(normalizeAddresses("FD00:0::01"), "fd00::1");
   equal(normalizeAddresses("[fd00:0:0:0:0:0:0:9]:6443"), "[fd00::9]:6443");

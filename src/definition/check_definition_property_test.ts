@@ -8,25 +8,25 @@ function checkPositions(text: string): void {
   ok(textProblems(text).every(({ line, column }) => line >= 1 && column >= 1));
 }
 
-Deno.test("checkDefinition() only throws DefinitionError for any text", () => {
-  fc.assert(fc.property(fc.string({ unit: "binary" }), checkPositions), { numRuns: 300 });
+Deno.test("checkDefinition() only throws DefinitionError for any text", async () => {
+  await fc.assert(fc.property(fc.string({ unit: "binary" }), checkPositions), { numRuns: 300 });
   const sign = fc.constantFrom(...'{}[]:,"\\/*\n 1e', "true", "//", '"masters"', "null");
   const signs = fc.array(sign, { maxLength: 40 }).map((list) => list.join(""));
-  fc.assert(fc.property(signs, checkPositions), { numRuns: 1000 });
+  await fc.assert(fc.property(signs, checkPositions), { numRuns: 1000 });
 });
 
-Deno.test("checkDefinition() only throws DefinitionError for any JSON", () => {
-  fc.assert(fc.property(fc.json(), checkPositions), { numRuns: 300 });
+Deno.test("checkDefinition() only throws DefinitionError for any JSON", async () => {
+  await fc.assert(fc.property(fc.json(), checkPositions), { numRuns: 300 });
 });
 
-Deno.test("checkDefinition() only throws DefinitionError for any value of a key", () => {
+Deno.test("checkDefinition() only throws DefinitionError for any value of a key", async () => {
   const keys = Object.keys(validDefinition());
   const overrides = fc.dictionary(fc.constantFrom(...keys), fc.jsonValue(), { maxKeys: 4 });
   const text = overrides.map((some) => JSON.stringify(validDefinition(some)));
-  fc.assert(fc.property(text, checkPositions), { numRuns: 500 });
+  await fc.assert(fc.property(text, checkPositions), { numRuns: 500 });
 });
 
-Deno.test("checkDefinition() only throws DefinitionError for any nested value", () => {
+Deno.test("checkDefinition() only throws DefinitionError for any nested value", async () => {
   const valid = JSON.stringify(validDefinition());
   const values = [...valid.matchAll(/(?<=[:[,])(?:"[^"]*"|\d+|true|false|null)(?=[,}\]])/g)];
   const spoilt = fc.tuple(fc.nat(values.length - 1), fc.jsonValue()).map(([index, value]) => {
@@ -35,7 +35,7 @@ Deno.test("checkDefinition() only throws DefinitionError for any nested value", 
     const rest = valid.slice(at.index + at[0].length);
     return `${valid.slice(0, at.index)}${JSON.stringify(value)}${rest}`;
   });
-  fc.assert(fc.property(spoilt, checkPositions), { numRuns: 500 });
+  await fc.assert(fc.property(spoilt, checkPositions), { numRuns: 500 });
 });
 
 Deno.test("checkDefinition() only throws DefinitionError for an argument with the key toString", () => {

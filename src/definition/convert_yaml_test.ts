@@ -33,10 +33,10 @@ Deno.test("convertYaml() resolves aliases and merge keys", () => {
   }
 });
 
-Deno.test("convertYaml() reads aliases and merge keys as the YAML library does", () => {
+Deno.test("convertYaml() reads aliases and merge keys as the YAML library does", async () => {
   const object = fc.dictionary(fc.constantFrom("k", "l", "m"), fc.nat(9));
   const merged = fc.array(fc.nat(), { maxLength: 3 });
-  fc.assert(fc.property(fc.array(fc.tuple(object, merged), { minLength: 1 }), (entries) => {
+  await fc.assert(fc.property(fc.array(fc.tuple(object, merged), { minLength: 1 }), (entries) => {
     const text = entries.map(([own, others], index) => {
       const aliases = index === 0 ? [] : others.map((other) => `*a${other % index}`);
       const pairs = Object.entries(own).map(([key, value]) => `${key}: ${value}`);

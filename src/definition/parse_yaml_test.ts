@@ -64,7 +64,7 @@ Deno.test("parseDefinition() reads long YAML lists with any line ending", () => 
   for (const lineEnd of ["\n", "\r\n"]) deepEqual(problemsOf(`- a${lineEnd}`.repeat(100)), []);
 });
 
-Deno.test("parseDefinition() never throws for YAML", () => {
+Deno.test("parseDefinition() never throws for YAML", async () => {
   const sign = fc.constantFrom(
     ..."{}[]:,\"'\\#&*!|>%@-? \n\t1a",
     "- ",
@@ -76,7 +76,7 @@ Deno.test("parseDefinition() never throws for YAML", () => {
     "null",
   );
   const signs = fc.array(sign, { maxLength: 40 }).map((list) => list.join(""));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(signs, fc.string({ unit: "binary" })), (text) => {
       const { problems, locate } = parseDefinition(text, "x.yaml");
       ok([...problems, locate("/a/0")].every(({ line, column }) => line >= 1 && column >= 1));

@@ -255,7 +255,7 @@ Deno.test("RunOutputParser treats a record with overlong words as a line", () =>
   assert.deepEqual(parse(`\x1e${text}\n`), [line(text)]);
 });
 
-Deno.test("RunOutputParser returns the same pieces however the output is split into chunks", () => {
+Deno.test("RunOutputParser returns the same pieces however the output is split into chunks", async () => {
   const piece = fc.oneof(
     fc.constantFrom(record, "\x1e", "\n", "\r\n", `\x1e{"event":"x"}\n`),
     fc.string({ unit: "binary", maxLength: 20 }),
@@ -263,7 +263,7 @@ Deno.test("RunOutputParser returns the same pieces however the output is split i
   ).map((text) => encoder.encode(text));
   const bytes = fc.array(fc.oneof(piece, fc.uint8Array({ maxLength: 8 })), { maxLength: 12 });
   const cuts = fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, cuts, (parts, places) => {
       const whole = new Uint8Array(parts.flatMap((part) => [...part]));
       const at = [0, ...places.map((place) => Math.floor(place * whole.length)), whole.length];

@@ -34,7 +34,7 @@ Deno.test("readSnapshotContents() neither throws nor hangs, whatever bytes a nod
   const places = fc.oneof(fc.nat(80), fc.integer({ min: 1024, max: 1200 }));
   const changes = fc.array(fc.tuple(places, fc.constantFrom(0, 1, 2, 16, 128, 255)));
   await fc.assert(
-    fc.asyncProperty(changes, async (changed) => {
+    fc.property(changes, async (changed) => {
       const bytes = snapshotWith("/registry/secrets/a/b", "k8s\0\x12\x02\x1a\x00");
       for (const [at, byte] of changed) bytes[at] = byte;
       assert.ok(((await read(bytes))?.objects.size ?? 0) <= 2);

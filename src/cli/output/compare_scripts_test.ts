@@ -45,13 +45,15 @@ Deno.test("scriptDifference() says when it gives up", () => {
   assert.match(difference?.text ?? "", /, \+401 -401 \(gave up comparing/);
 });
 
-Deno.test("ScriptComparer writes large patches that turn the old script into the new one", () => {
+Deno.test("ScriptComparer writes large patches that turn the old script into the new one", async () => {
   const text = fc.array(fc.nat(30), { maxLength: 40, size: "max" }).map((list) => list.join("\n"));
   const large = lines(201, (index) => `added ${index}`);
-  fc.assert(fc.property(text, text, text, fc.constantFrom(0, 1e6), (old, start, end, budget) => {
-    const before = `${start}\n${old}`;
-    const after = `${start}\n${large}${end}`;
-    const patch = new ScriptComparer(budget).compare("s", before, after);
-    assert.equal(applyPatch(before, formatPatch(patch)), after);
-  }));
+  await fc.assert(
+    fc.property(text, text, text, fc.constantFrom(0, 1e6), (old, start, end, budget) => {
+      const before = `${start}\n${old}`;
+      const after = `${start}\n${large}${end}`;
+      const patch = new ScriptComparer(budget).compare("s", before, after);
+      assert.equal(applyPatch(before, formatPatch(patch)), after);
+    }),
+  );
 });

@@ -11,14 +11,16 @@ function screen(nodes: readonly LiveNode[], now: number, columns: number, rows: 
   return lines.map((line) => line.map(({ text }) => text).join(""));
 }
 
-Deno.test("liveLines() fits every window", () => {
+Deno.test("liveLines() fits every window", async () => {
   const examples = [fewNodes(), manyNodes(), { nodes: [], now: 0 }];
   const size = fc.tuple(fc.integer({ min: 1, max: 220 }), fc.integer({ min: 1, max: 60 }));
-  fc.assert(fc.property(fc.constantFrom(...examples), size, ({ nodes, now }, [columns, rows]) => {
-    const lines = liveLines(nodes, { columns, rows, now, startedAt: 0, marks: unicodeMarks });
-    assert.ok(lines.length < rows || rows === 1 && lines.length === 0);
-    for (const line of lines) assert.ok(lineWidth(line) < Math.max(2, columns));
-  }));
+  await fc.assert(
+    fc.property(fc.constantFrom(...examples), size, ({ nodes, now }, [columns, rows]) => {
+      const lines = liveLines(nodes, { columns, rows, now, startedAt: 0, marks: unicodeMarks });
+      assert.ok(lines.length < rows || rows === 1 && lines.length === 0);
+      for (const line of lines) assert.ok(lineWidth(line) < Math.max(2, columns));
+    }),
+  );
 });
 
 Deno.test("liveLines() shows one line per node if there are enough rows", () => {

@@ -99,9 +99,9 @@ Deno.test("cutLine() adds an ellipsis, and never splits a character", () => {
   assert.equal(cutText(["abc"], 0), "");
 });
 
-Deno.test("cutLine() never exceeds the width", () => {
+Deno.test("cutLine() never exceeds the width", async () => {
   const texts = fc.array(fc.string({ unit: "binary" }), { maxLength: 4 });
-  fc.assert(fc.property(texts, fc.nat(30), (texts, columns) => {
+  await fc.assert(fc.property(texts, fc.nat(30), (texts, columns) => {
     assert.ok(lineWidth(cutLine(texts.map((text) => span(text)), columns)) <= columns);
   }));
 });

@@ -192,8 +192,8 @@ const definitions = fc.record({
   indent: fc.constantFrom(undefined, 1, "\t"),
 });
 
-Deno.test("migrateDefinition() is idempotent and returns JSON", () => {
-  fc.assert(
+Deno.test("migrateDefinition() is idempotent and returns JSON", async () => {
+  await fc.assert(
     fc.property(definitions, ({ cluster, hooks, indent }) => {
       const { text } = migrate(JSON.stringify({ ...cluster, hooks }, null, indent));
       equal(migrate(text).text, text);

@@ -126,7 +126,7 @@ async function inDirectory(work: (directory: string) => Promise<void>): Promise<
 
 Deno.test("kubectl sees the new entries after a merge, and all others as before", async () => {
   const files = fc.array(file, { minLength: 1, maxLength: 3 });
-  const property = fc.asyncProperty(files, (texts) =>
+  const property = fc.property(files, (texts) =>
     inDirectory(async (directory) => {
       for (const [name, text] of texts.entries()) {
         await Deno.writeTextFile(`${directory}/${name}`, text);

@@ -170,7 +170,7 @@ const config = fc.array(block, { maxLength: 5 }).map((list) => `${list.join("\n"
 Deno.test("hakube and OpenSSH resolve the same settings for any configuration", async () => {
   const included = fc.array(block.filter((text) => !text.startsWith("Include")), { maxLength: 2 });
   await fc.assert(
-    fc.asyncProperty(config, included, word, async (text, includedBlocks, host) => {
+    fc.property(config, included, word, async (text, includedBlocks, host) => {
       const files = {
         config: `Host jump*\n  ProxyJump none\nHost *\n${text}`,
         included: `${includedBlocks.join("\n")}\n`,

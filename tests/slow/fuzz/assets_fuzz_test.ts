@@ -42,7 +42,7 @@ Deno.test("damaged versions of manifest.json and cluster.json are read or reject
     fc.oneof(mutated([manifestText(manifest)]), anyText),
     fc.oneof(mutated([record]), anyText),
   );
-  await fuzz(fc.asyncProperty(texts, async ([manifest, cluster]) => {
+  await fuzz(fc.property(texts, async ([manifest, cluster]) => {
     const files = new MemoryFiles();
     files.edit("/assets/manifest.json", manifest);
     files.edit("/assets/cluster.json", cluster);
@@ -56,7 +56,7 @@ Deno.test("readManifest() returns what manifestText() wrote", async () => {
   const digests = fc.dictionary(fc.string({ unit: "binary" }), fc.string({ unit: "binary" }), {
     noNullPrototype: true,
   }).filter((digests) => !Object.hasOwn(digests, "__proto__"));
-  await fuzz(fc.asyncProperty(digests, digests, async (fileDigests, certificates) => {
+  await fuzz(fc.property(digests, digests, async (fileDigests, certificates) => {
     const files = new MemoryFiles();
     const written = { ...manifest, files: fileDigests, certificates };
     files.edit("/assets/manifest.json", manifestText(written));
@@ -71,7 +71,7 @@ const password = "correct-horse-battery";
 Deno.test("errors do not show the content of an invalid password file, login or cloud configuration", async () => {
   const text = mutated([password, `user:${password}\n`, `${password}:${password}`]);
   const mode = fc.constantFrom(0o600, 0o600, 0o640, 0o400);
-  await fuzz(fc.asyncProperty(text, mode, async (text, mode) => {
+  await fuzz(fc.property(text, mode, async (text, mode) => {
     const files = new MemoryFiles();
     files.files.set("/site/secret", { bytes: new TextEncoder().encode(text), mode });
     const readers = [
@@ -93,7 +93,7 @@ Deno.test("errors do not show the content of an invalid password file, login or 
 
 Deno.test("curlLogin() quotes a mirror's login correctly", async () => {
   const word = fc.stringMatching(/^[\x21-\x39\x3b-\x7e]{1,20}$/);
-  await fuzz(fc.asyncProperty(word, word, async (user, password) => {
+  await fuzz(fc.property(word, word, async (user, password) => {
     const login = await readSafely(() => parseCredentials(`${user}:${password}`, "file"));
     assert.deepEqual(login, { user, password });
     const quoted = /^user = "(.*)"\n$/.exec(curlLogin({ user, password }))?.[1];
@@ -105,7 +105,7 @@ Deno.test("packBundle() stores all files unchanged, readable only by their owner
   const path = fc.stringMatching(/^[a-z]{1,9}(\/[a-z.-]{1,60}){0,3}$/);
   const secrets = fc.dictionary(path, fc.uint8Array({ maxLength: 2000 }), { maxKeys: 8 });
   const script = fc.string({ unit: "binary" }).map((text) => text.toWellFormed());
-  await fuzz(fc.asyncProperty(script, secrets, async (script, secrets) => {
+  await fuzz(fc.property(script, secrets, async (script, secrets) => {
     const decision = { runId: "1", node: "m0" } as RunSettings;
     const bundle = await packBundle(script, decision, new Map(Object.entries(secrets)));
     const entries = await unpack(bundle.bytes);

@@ -21,14 +21,14 @@ async function renderText(text: string): Promise<Map<string, string> | undefined
 
 Deno.test("a modified definition renders or is rejected with its problems", async () => {
   let rendered = 0;
-  await fuzz(fc.asyncProperty(mutated([completeDefinition, ...samples]), async (text) => {
+  await fuzz(fc.property(mutated([completeDefinition, ...samples]), async (text) => {
     if (await renderText(text) !== undefined) rendered++;
   }));
   assert.ok(rendered > 0, "some modified definitions are still valid");
 });
 
 Deno.test("random text is rejected as a definition", async () => {
-  await fuzz(fc.asyncProperty(anyText, async (text) => {
+  await fuzz(fc.property(anyText, async (text) => {
     assert.equal(await renderText(text), undefined);
   }));
 });
@@ -39,7 +39,7 @@ Deno.test("random JSON is rejected as a definition", async () => {
     fc.string({ unit: "binary", maxLength: 5 }),
   );
   const json = fc.object({ key, maxDepth: 6, withSparseArray: false, withNullPrototype: false });
-  await fuzz(fc.asyncProperty(json, async (value) => {
+  await fuzz(fc.property(json, async (value) => {
     assert.equal(await renderText(JSON.stringify(value)), undefined);
   }));
 });
@@ -51,7 +51,7 @@ Deno.test("a valid definition with one replaced value renders or is rejected", a
   );
   const change = fc.tuple(validDefinitions, fc.nat(), value);
   await fuzz(
-    fc.asyncProperty(change, async ([written, place, value]) => {
+    fc.property(change, async ([written, place, value]) => {
       const paths = pathsIn(written);
       const path = paths[place % paths.length] ?? [];
       await renderText(JSON.stringify(replaced(written, path, value)));

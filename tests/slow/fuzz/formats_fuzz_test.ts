@@ -17,7 +17,7 @@ const soup = fc.array(fc.constantFrom(...pieces, ...words), { size: "medium" })
 
 Deno.test("the YAML reader returns plain values, or a problem that does not quote the text", () =>
   fuzz(
-    fc.asyncProperty(soup, fc.constantFrom("yaml-1.2", "kubernetes"), async (text, rules) => {
+    fc.property(soup, fc.constantFrom("yaml-1.2", "kubernetes"), async (text, rules) => {
       const content = await readSafely(() => readYaml(text, { rules }));
       // This fails for a value that contains itself.
       JSON.stringify(content?.documents);
@@ -40,7 +40,7 @@ Deno.test("a damaged archive is read or refused, and never hangs", async () => {
     fc.tuple(fc.nat(), fc.constantFrom(..."0157xgLK\0 ").map((c) => c.charCodeAt(0))),
   );
   const isRefusal = (error: unknown) => assert.ok(error instanceof ArchiveError, `${error}`);
-  await fuzz(fc.asyncProperty(edits, fc.nat(tar.length), async (changes, cut) => {
+  await fuzz(fc.property(edits, fc.nat(tar.length), async (changes, cut) => {
     const damaged = tar.slice();
     for (const [place, byte] of changes) {
       // The size and the type of the first three entries. The header's checksum must fit, or nothing is read.

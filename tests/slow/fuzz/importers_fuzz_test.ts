@@ -64,7 +64,7 @@ Deno.test("init imports or refuses any text", async () => {
   });
   const inventory = toInventory({ ansible_user: "{{ a }}", a: "ops" }, { node_labels: { a: "b" } });
   await fuzz(
-    fc.asyncProperty(fc.oneof(anyText, mutated([outputs, inventory])), async (text) => {
+    fc.property(fc.oneof(anyText, mutated([outputs, inventory])), async (text) => {
       await init("--terraform", text);
       await init("--inventory", text);
     }),
@@ -95,7 +95,7 @@ const machines = [1, 2].reduce<fc.Arbitrary<unknown>>(
 
 Deno.test("init --terraform uses or names each address", async () => {
   await fuzz(
-    fc.asyncProperty(fc.dictionary(outputName, machines, { maxKeys: 4 }), async (values) => {
+    fc.property(fc.dictionary(outputName, machines, { maxKeys: 4 }), async (values) => {
       const text = toOutputs({ masters: "10.0.2.1", ...values });
       const said = await init("--terraform", text);
       if (said === undefined) return;
@@ -119,7 +119,7 @@ Deno.test("init --terraform imports or refuses any definition", async () => {
     fc.oneof(anyValue, fc.array(node, { maxLength: 2 })),
     { maxKeys: 2 },
   );
-  await fuzz(fc.asyncProperty(changes, async (changed) => {
+  await fuzz(fc.property(changes, async (changed) => {
     await init(
       "--terraform",
       toOutputs({ cluster_definition: { masters: ["10.0.0.1"], ...changed } }),
@@ -144,7 +144,7 @@ Deno.test("init --inventory imports or refuses any variables and groups", async 
     fc.dictionary(fc.constantFrom("hosts", "children"), members),
   );
   await fuzz(
-    fc.asyncProperty(variables, variables, groups, async (master, worker, more) => {
+    fc.property(variables, variables, groups, async (master, worker, more) => {
       await init("--inventory", toInventory(master, worker, more));
     }),
   );

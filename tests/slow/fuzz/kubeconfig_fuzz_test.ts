@@ -16,7 +16,7 @@ Deno.test("a damaged kubeconfig is merged, or refused with exit code 2", async (
     anyText,
   );
   await fuzz(
-    fc.asyncProperty(contents, async (content) => {
+    fc.property(contents, async (content) => {
       const once = await mergedBytes(content).catch((error) => {
         // Any other error would be reported as a bug, with exit code 1.
         if (!(error instanceof UsageError)) throw error;

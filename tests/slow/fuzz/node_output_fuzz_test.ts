@@ -58,7 +58,7 @@ const cuts = fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 8
 
 Deno.test("any output of a run is shown, without control sequences for the terminal", async () => {
   const bytes = fc.oneof(mutatedBytes([encoder.encode(output)]), fc.uint8Array());
-  await fuzz(fc.asyncProperty(bytes, cuts, async (bytes, cuts) => {
+  await fuzz(fc.property(bytes, cuts, async (bytes, cuts) => {
     const terminal = new FakeTerminal();
     const view = new TextLogView(terminal);
     await readSafely(() => {
@@ -73,7 +73,7 @@ Deno.test("any output of a run is shown, without control sequences for the termi
 });
 
 Deno.test("invalid launcher lines are ignored without an error", async () => {
-  await fuzz(fc.asyncProperty(fc.oneof(mutated(launcherLines), anyText), async (line) => {
+  await fuzz(fc.property(fc.oneof(mutated(launcherLines), anyText), async (line) => {
     const facts = await readSafely(() => parseGreeting(line) ?? "nothing");
     const answer = await readSafely(() => parseAnswer(line) ?? "nothing");
     assert.ok(facts !== undefined && answer !== undefined);
@@ -83,7 +83,7 @@ Deno.test("invalid launcher lines are ignored without an error", async () => {
 
 Deno.test("LineReader returns the original lines, however they are split into chunks", async () => {
   const lines = fc.array(fc.string({ unit: "binary" }).map((line) => line.replaceAll("\n", " ")));
-  await fuzz(fc.asyncProperty(lines, cuts, async (lines, cuts) => {
+  await fuzz(fc.property(lines, cuts, async (lines, cuts) => {
     const bytes = encoder.encode(lines.map((line) => `${line}\n`).join(""));
     const reader = new LineReader(ReadableStream.from(splitBytes(bytes, cuts)));
     const read: string[] = [];
@@ -110,7 +110,7 @@ Deno.test("preflight checks any facts from a machine, and prints no control sequ
     maxLength: 6,
   });
   let checked = 0;
-  await fuzz(fc.asyncProperty(wrongFacts, async (wrongFacts) => {
+  await fuzz(fc.property(wrongFacts, async (wrongFacts) => {
     const reported = new Map(validFacts);
     for (const [index, value] of wrongFacts) {
       reported.set(validFacts[index]?.[0] ?? "", value as never);

@@ -66,7 +66,7 @@ const keys: [string, ...string[]] = [
 Deno.test("modified known_hosts files are read as far as possible", async () => {
   const text = fc.oneof(mutated([knownHosts]), anyText);
   const name = fc.oneof(fc.constantFrom("node0", "[node0]:2222", "b.example.com"), anyText);
-  await fuzz(fc.asyncProperty(text, name, async (text, name) => {
+  await fuzz(fc.property(text, name, async (text, name) => {
     const found = await readSafely(() => new KnownHosts(text).find(name));
     assert.ok(found !== undefined, "invalid lines are skipped");
     for (const key of found.keys) {
@@ -81,7 +81,7 @@ Deno.test("KnownHosts finds the host key that was written for a host, and only f
   const host = fc.oneof(fc.domain(), fc.ipV4()).map((host) => host.toLowerCase());
   const port = fc.integer({ min: 1, max: 65535 });
   const blob = fc.uint8Array({ minLength: 32, maxLength: 32 });
-  await fuzz(fc.asyncProperty(host, port, blob, mutated([knownHosts]), async (...written) => {
+  await fuzz(fc.property(host, port, blob, mutated([knownHosts]), async (...written) => {
     const [host, port, bytes, others] = written;
     const key = parseHostKey(ed25519Line(bytes));
     assert.ok(key !== undefined);
@@ -97,7 +97,7 @@ Deno.test("KnownHosts finds the host key that was written for a host, and only f
 
 Deno.test("a modified ssh_config gives a route or is rejected", async () => {
   const texts = fc.tuple(fc.oneof(mutated([config]), anyText), mutated([config]));
-  await fuzz(fc.asyncProperty(texts, async ([own, included]) => {
+  await fuzz(fc.property(texts, async ([own, included]) => {
     const files = new MemoryFiles();
     files.edit("/home/me/.ssh/config", own);
     files.edit("/home/me/.ssh/more", included);
@@ -117,7 +117,7 @@ Deno.test("a modified ssh_config gives a route or is rejected", async () => {
 
 Deno.test("a modified private key is read or rejected with a reason", async () => {
   const text = fc.oneof(mutated(keys), anyText);
-  await fuzz(fc.asyncProperty(text, async (text) => {
+  await fuzz(fc.property(text, async (text) => {
     const { problem, encrypted } = examineKey(text);
     if (problem !== undefined || mayNeedManyRounds(text)) return;
     const key = await readSafely(() => parsePrivateKey(text, encrypted ? "wrong" : undefined));

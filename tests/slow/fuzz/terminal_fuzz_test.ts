@@ -245,7 +245,7 @@ Deno.test("errors, login tests and warnings contain only printable text of a nod
 });
 
 Deno.test("a node's log contains one printable line per line of output", async () => {
-  await fuzz(fc.asyncProperty(hostile, async (words) => {
+  await fuzz(fc.property(hostile, async (words) => {
     const files = new MemoryFiles();
     const log = new NodeLog(files, "logs", "m0");
     log.add(words);
@@ -307,7 +307,7 @@ Deno.test("no command prints control characters of an attacker who has root on a
   const read = (path: string) => site.read(`/site/assets/${path}`);
   const [caSha256 = ""] = await readCADigests({ read });
   for (const command of commands) {
-    const property = fc.asyncProperty(attacks, fc.boolean(), async (attack, json) => {
+    const property = fc.property(attacks, fc.boolean(), async (attack, json) => {
       const { words, start, replacements, seed } = attack;
       const ports = { clock: new FixedClock(), random: new SeededRandom(seed) };
       const { certificate } = await createCA(

@@ -5,7 +5,8 @@ import { outputOf } from "../../support/run_program.ts";
 const home = "tests/support/property/fast_check.ts";
 
 function sample(seed: string) {
-  const code = `import { fc } from "./${home}"; console.log(fc.sample(fc.nat(), 20).join())`;
+  const code =
+    `import { fc } from "./${home}"; console.log((await fc.sample(fc.nat(), { numRuns: 20 })).join())`;
   const env = { HAKUBE_FUZZ_SEED: seed };
   return outputOf([Deno.execPath(), "eval", code], { cwd: repositoryRoot, env });
 }

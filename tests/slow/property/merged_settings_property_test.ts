@@ -191,7 +191,7 @@ function checkedOrRefused(kubeadm: unknown) {
   }
 }
 
-Deno.test("settings below kubeadm are refused, or all protections are in the result", () => {
+Deno.test("settings below kubeadm are refused, or all protections are in the result", async () => {
   const numRuns = 3000;
   let accepted = 0;
   const property = fc.property(orNull(settings), (kubeadm) => {
@@ -206,7 +206,7 @@ Deno.test("settings below kubeadm are refused, or all protections are in the res
     assertControlPlane(document);
     assertNodes(spec);
   });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
   assert.ok(accepted > numRuns / 5 && accepted < numRuns * 0.8, `${accepted} were accepted`);
 });
 

@@ -24,8 +24,8 @@ function plannedFiles({ files }: NodeSpec): ScriptFiles {
   return Object.fromEntries(files.map(({ path, mode, content }) => [path, { mode, content }]));
 }
 
-Deno.test("a valid definition always renders the same bytes, independent of the order of its keys", () => {
-  fc.assert(
+Deno.test("a valid definition always renders the same bytes, independent of the order of its keys", async () => {
+  await fc.assert(
     fc.property(validDefinitions, (written) => {
       const scripts = [...renderScripts(createSpec(written))];
       const again = renderScripts(createSpec(written));
@@ -40,7 +40,7 @@ Deno.test("a valid definition always renders the same bytes, independent of the 
 });
 
 Deno.test("scripts of any valid definition are valid bash, and write exactly the planned files", async () => {
-  const property = fc.asyncProperty(validDefinitions, async (written) => {
+  const property = fc.property(validDefinitions, async (written) => {
     const spec = createSpec(written);
     const scripts = renderScripts(spec);
     const worker = spec.nodes.find(({ node }) => node.role === "worker");
@@ -56,7 +56,7 @@ Deno.test("scripts of any valid definition are valid bash, and write exactly the
 Deno.test("a boot script writes planned files unchanged, whatever they contain", async () => {
   const spec = clusterSpec(resolvedDefinition());
   const contents = fc.array(hostileText, { minLength: 5, maxLength: 5 });
-  const property = fc.asyncProperty(contents, async (texts) => {
+  const property = fc.property(contents, async (texts) => {
     const nodes = spec.nodes.slice(0, 1).map((node) => ({
       ...node,
       files: node.files.map((file, index) => ({ ...file, content: `${texts[index % 5]}\n` })),

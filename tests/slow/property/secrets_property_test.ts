@@ -67,7 +67,7 @@ function findLeaks(files: MemoryFiles): string[] {
 }
 
 Deno.test("scripts and the manifest of any valid definition contain no secrets", async () => {
-  const property = fc.asyncProperty(validDefinitions, async (written) => {
+  const property = fc.property(validDefinitions, async (written) => {
     const files = await renderedFiles(written);
     assert.ok([...files.files.keys()].some((path) => path.endsWith(".sh")));
     assert.deepEqual(findLeaks(files), []);
@@ -77,7 +77,7 @@ Deno.test("scripts and the manifest of any valid definition contain no secrets",
 });
 
 Deno.test("findLeaks() finds a secret in a script, raw and in base64", async () => {
-  const [written] = fc.sample(validDefinitions, 1);
+  const [written] = await fc.sample(validDefinitions, { numRuns: 1 });
   assert.ok(written);
   const files = await renderedFiles(written);
   const script = [...files.files.keys()].find((path) => path.endsWith(".sh")) ?? "";

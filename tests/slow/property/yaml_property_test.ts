@@ -6,8 +6,8 @@ import { fc } from "../../support/property/fast_check.ts";
 import { checkText } from "../../support/property/rendered_definition.ts";
 import { validDefinitions } from "../../support/property/valid_definitions.ts";
 
-Deno.test("a definition means the same in JSON, in YAML, and with all defaults written out", () => {
-  fc.assert(
+Deno.test("a definition means the same in JSON, in YAML, and with all defaults written out", async () => {
+  await fc.assert(
     fc.property(validDefinitions, (written) => {
       const json = JSON.stringify(written, undefined, 2);
       const { definition, warnings } = checkText(json);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /**
  * Tests get fast-check only from this file, so that a commit has the same result for everyone. All properties take

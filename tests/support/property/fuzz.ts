@@ -10,14 +10,11 @@ const defaultRuns = 100;
  * @param examples inputs that are tried with every seed
  */
 export async function fuzz<Inputs extends [unknown, ...unknown[]]>(
-  property: fc.IProperty<Inputs> | fc.IAsyncProperty<Inputs>,
+  property: fc.Property<Inputs>,
   share = 1,
   examples: Inputs[] = [],
 ): Promise<void> {
   const totalRuns = readInteger("HAKUBE_FUZZ_RUNS") ?? defaultRuns;
   const numRuns = Math.max(1, Math.round(totalRuns * share));
-  await fc.assert(property as fc.IAsyncProperty<Inputs>, {
-    numRuns: numRuns + examples.length,
-    examples,
-  });
+  await fc.assert(property, { numRuns: numRuns + examples.length, examples });
 }

@@ -62,11 +62,11 @@ Deno.test("timelineChart() draws one line per run when there are many", () => {
   assert.ok(!lines.some((line) => line.startsWith("  a  ") && line.includes("█")));
 });
 
-Deno.test("timelineChart() fits the window with any name and time", () => {
+Deno.test("timelineChart() fits the window with any name and time", async () => {
   const name = fc.string({ unit: "binary", maxLength: 40 });
   const time = fc.integer({ min: -1000, max: 100_000 });
   const size = fc.integer({ min: 1, max: 200 });
-  fc.assert(fc.property(name, time, time, size, (name, one, other, columns) => {
+  await fc.assert(fc.property(name, time, time, size, (name, one, other, columns) => {
     const lines = timelineChart([run("m0", name, [[name, one, other, "ok"]])], columns);
     for (const line of lines) {
       assert.ok(line.length <= 4 * columns, line);
