@@ -24,6 +24,8 @@ class BareMachine implements AsyncDisposable {
     await machine.copy(binary, "/hakube");
     const linked = await outputOf(["ldd", binary]);
     for (const [path] of linked.matchAll(/\/\S+(?= \(0x)/g)) await machine.copy(path, path);
+    // The loader needs its index for libraries outside the standard directories, such as those of a newer compiler.
+    await machine.copy("/etc/ld.so.cache", "/etc/ld.so.cache");
     return machine;
   }
 
