@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { defaultKubernetes } from "../../../../src/catalog/kubernetes.ts";
 import { type Administrator, expectSuccess } from "../../cluster/administrator.ts";
 import { addressOf, lab, onMachine, run } from "../../cluster/lab.ts";
+import { newerEtcd } from "../../../support/lab_versions.ts";
 import { until } from "../../../support/until.ts";
 import { oneWorkerCluster } from "./cluster_shapes.ts";
 import { applyDefinition, onEach, untilHealthyStatus } from "./running_cluster.ts";
@@ -37,9 +37,8 @@ async function withTwoApiServersStopped(admin: Administrator): Promise<void> {
   await onEach(["m1", "m2"], "systemctl stop kubelet && kill -KILL $(pidof kube-apiserver)");
   const both = /m1: its API server does not answer[^]*m2: its API server does not answer/;
   await assertRefuses(admin, "reboot", 7, both);
-  await admin.redefine({
-    kubernetesVersion: defaultKubernetes.replace(/\d+$/, (patch) => `${Number(patch) + 1}`),
-  });
+  // The mirror must have the new version. Otherwise hakube refuses the upgrade for that reason.
+  await admin.redefine({ etcdVersion: newerEtcd });
   await admin.succeed("render");
   await assertRefuses(admin, "upgrade", 7, both);
   await admin.define(definition);
