@@ -67,7 +67,7 @@ export class ChangeLock implements Disposable {
     if (this.#lost !== undefined) throw this.#lost;
   }
 
-  /** A master that misses it gets it with the next change. @param except names of masters that leave the cluster */
+  /** A master that misses it gets it with the next change. @param except names of masters that leave the cluster, or have left it */
   async write(history: History, except: readonly string[]): Promise<void> {
     if (!this.isHeld || this.#lost !== undefined) return;
     const text = historyText({ ...history, revision: ++this.#revision });

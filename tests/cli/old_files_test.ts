@@ -99,6 +99,19 @@ Deno.test("an old copy does not install a node that a colleague has reset", asyn
   assert.match((await cluster.fail(4, "apply", "--yes")).stderr, /has changed workers\.w1/);
 });
 
+Deno.test("a master that was reset gets no history until it joins again", async () => {
+  const cluster = await SimulatedCluster.install();
+  await cluster.succeed("apply", "--yes");
+  await cluster.succeed("reset", "m1", "--yes");
+  // A reset deletes the history on a real machine.
+  cluster.kept.delete("m1");
+  await cluster.succeed("reset", "w0", "--yes");
+  assert.equal(cluster.kept.get("m1")?.changes, undefined, "m1 has got the history again");
+  await cluster.succeed("install", "m1", "--yes");
+  assert.ok(cluster.kept.get("m0")?.changes);
+  assert.equal(cluster.kept.get("m1")?.changes, cluster.kept.get("m0")?.changes);
+});
+
 Deno.test("the history of 0.4.0 still stops an old copy, also after a later change", async () => {
   const cluster = await SimulatedCluster.install();
   await cluster.succeed("apply", "--yes");

@@ -44,7 +44,7 @@ export interface ComparedCopy {
 export function partsOf({ spec, runs }: LiveCluster, { path, members }: Change): Parts {
   const nodes = [...members].map((
     [name, kind],
-  ) => [`membership of ${name}`, kind === "leave" ? "removed" : ""]);
+  ) => [membershipOf(name), kind === "leave" ? "removed" : ""]);
   return {
     ...path !== undefined && definitionParts(spec.definition, runs.secretGuard.history),
     ...Object.fromEntries(nodes),
@@ -113,8 +113,9 @@ export async function recordChange(
   const all = partsOf(cluster, change);
   const entry = await noteChange(cluster, change, namedParts(history, all));
   const leaving = [...change.members].flatMap(([name, kind]) => kind === "leave" ? [name] : []);
+  const removed = removedMasters(cluster, { ...history.parts, ...all });
   if (hasStages || Object.keys(entry.before).length > 0) {
-    await lock.write(withChange(history, all, entry), []);
+    await lock.write(withChange(history, all, entry), removed);
   }
   let written = "{}";
   return async () => {
@@ -124,8 +125,23 @@ export async function recordChange(
     // The first value of a secret replaces nothing, but a rotation can replace it in the same command.
     const parts = Object.assign({}, ...[...sent.values()].reverse(), history.parts);
     const before = { ...entry.before, ...replacedParts({ ...history, parts }, secrets) };
-    await lock.write(withChange(history, { ...all, ...secrets }, { ...entry, before }), leaving);
+    const withSecrets = withChange(history, { ...all, ...secrets }, { ...entry, before });
+    await lock.write(withSecrets, [...leaving, ...removed]);
   };
+}
+
+/**
+ * Names the masters that a reset has emptied. They still answer while the definition lists them, but must not get files of the
+ * cluster again. The history alone cannot tell, because it also counts a master as removed if its reset has failed.
+ */
+function removedMasters({ masters }: LiveCluster, parts: Parts): string[] {
+  return masters.filter(({ greeting }) => !greeting.joined && !greeting.etcdData)
+    .map(({ node }) => node.nodeName)
+    .filter((name) => parts[membershipOf(name)] === "removed");
+}
+
+function membershipOf(node: string): string {
+  return `membership of ${node}`;
 }
 
 async function noteChange(
