@@ -12,12 +12,12 @@ export const refusalScenarios: readonly Scenario[] = [{
   id: "refusals",
   title: "Refuse only what is unsafe",
   what:
-    "With two API servers stopped, `reboot` and `upgrade` refuse. With a master off, an add-on changes. Old assets " +
+    "With two API servers blocked, `reboot` and `upgrade` refuse. With a master off, an add-on changes. Old assets " +
     "do not bring back an SSH key. An edited kube-proxy is repaired, and a worker with a new address joins again",
   cluster: oneWorkerCluster,
   leaves: "nothing",
   async run(admin) {
-    await withTwoApiServersStopped(admin);
+    await withTwoApiServersBlocked(admin);
     await withEditedKubeProxy(admin);
     await withOldSshKeys(admin);
     await withOneMasterOff(admin);
@@ -31,10 +31,11 @@ async function assertRefuses(admin: Administrator, words: string, code: number, 
   assert.match(result.stderr, reason);
 }
 
-async function withTwoApiServersStopped(admin: Administrator): Promise<void> {
+async function withTwoApiServersBlocked(admin: Administrator): Promise<void> {
   const { definition } = admin;
-  // A running kubelet would start the API server again.
-  await onEach(["m1", "m2"], "systemctl stop kubelet && kill -KILL $(pidof kube-apiserver)");
+  // A kubelet would start a killed API server again, and `upgrade` would start a stopped kubelet.
+  const rule = "INPUT --protocol tcp --dport 6443 --jump REJECT --reject-with tcp-reset";
+  await onEach(["m1", "m2"], `iptables --insert ${rule}`);
   const both = /m1: its API server does not answer[^]*m2: its API server does not answer/;
   await assertRefuses(admin, "reboot", 7, both);
   // The mirror must have the new version. Otherwise hakube refuses the upgrade for that reason.
@@ -43,7 +44,7 @@ async function withTwoApiServersStopped(admin: Administrator): Promise<void> {
   await assertRefuses(admin, "upgrade", 7, both);
   await admin.define(definition);
   await admin.succeed("render");
-  await onEach(["m1", "m2"], "systemctl start kubelet");
+  await onEach(["m1", "m2"], `iptables --delete ${rule}`);
   await untilHealthyStatus(admin, 180);
 }
 
