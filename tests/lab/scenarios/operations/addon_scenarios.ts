@@ -143,6 +143,11 @@ async function testPowerCut(diary: Diary, files: AddonFiles): Promise<number> {
     );
     return await admin.findNodeProblem(1) ?? await admin.findPodProblem();
   });
+  // The API server answers before it is ready, with the state of the pods from before the power cut.
+  await until(90, "a ready API server", async () => {
+    const { code, stderr } = await admin.kubectl("get", "--raw=/readyz");
+    return code === 0 ? undefined : stderr;
+  });
   assert.match(await diary.revisions(), /deployed pending-upgrade$/);
   const status = await admin.hakube("status");
   assert.match(status.stdout, /add-on "diary" did not finish its last change/);
