@@ -58,9 +58,11 @@ speaks_ssh() {
 
 # power_off NAME: like pulling the power plug
 power_off() {
-  local init
+  local init processes
   if init=$(leader "$1" 2>/dev/null); then
-    kill -s KILL "$init" 2>/dev/null || true
+    # The kernel ends the other processes only after the first has exited. Until then, they would answer over SSH.
+    mapfile -t processes < <(with_descendants "$init")
+    kill -s KILL "${processes[@]}" 2>/dev/null || true
     # nspawn notices, cleans up and exits, and then run-machine exits too.
     await 100 has_exited "$1" || true
   fi
@@ -68,3 +70,11 @@ power_off() {
   remove_cgroups "$1"
 }
 has_exited() { thaw "$1" && is_gone "$1"; }
+
+# with_descendants PID: prints this process and all below it, one per line
+with_descendants() {
+  local child children=()
+  echo "$1"
+  read -r -a children 2>/dev/null <"/proc/$1/task/$1/children" || true
+  for child in "${children[@]}"; do with_descendants "$child"; done
+}
