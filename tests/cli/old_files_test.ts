@@ -112,6 +112,18 @@ Deno.test("a master that was reset gets no history until it joins again", async 
   assert.equal(cluster.kept.get("m1")?.changes, cluster.kept.get("m0")?.changes);
 });
 
+Deno.test("a second reset of the whole cluster writes no history to its empty masters", async () => {
+  const cluster = await SimulatedCluster.install();
+  const resetAll = ["reset", "--all", "--confirm", cluster.plan.definition.clusterName];
+  await cluster.succeed("apply", "--yes");
+  await cluster.succeed(...resetAll);
+  // The simulated machines do not run the script that empties real ones.
+  cluster.ownState = () => ({ facts: { joined: false, etcdData: false } });
+  cluster.kept.clear();
+  await cluster.succeed(...resetAll);
+  assert.deepEqual([...cluster.kept].filter(([, { changes }]) => changes !== undefined), []);
+});
+
 Deno.test("the history of 0.4.0 still stops an old copy, also after a later change", async () => {
   const cluster = await SimulatedCluster.install();
   await cluster.succeed("apply", "--yes");

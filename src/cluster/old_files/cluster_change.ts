@@ -113,9 +113,9 @@ export async function recordChange(
   const all = partsOf(cluster, change);
   const entry = await noteChange(cluster, change, namedParts(history, all));
   const leaving = [...change.members].flatMap(([name, kind]) => kind === "leave" ? [name] : []);
-  const removed = removedMasters(cluster, { ...history.parts, ...all });
   if (hasStages || Object.keys(entry.before).length > 0) {
-    await lock.write(withChange(history, all, entry), removed);
+    const started = withChange(history, all, entry);
+    await lock.write(started, removedMasters(cluster, started));
   }
   let written = "{}";
   return async () => {
@@ -126,7 +126,7 @@ export async function recordChange(
     const parts = Object.assign({}, ...[...sent.values()].reverse(), history.parts);
     const before = { ...entry.before, ...replacedParts({ ...history, parts }, secrets) };
     const withSecrets = withChange(history, { ...all, ...secrets }, { ...entry, before });
-    await lock.write(withSecrets, [...leaving, ...removed]);
+    await lock.write(withSecrets, [...leaving, ...removedMasters(cluster, withSecrets)]);
   };
 }
 
@@ -134,10 +134,12 @@ export async function recordChange(
  * Names the masters that a reset has emptied. They still answer while the definition lists them, but must not get files of the
  * cluster again. The history alone cannot tell, because it also counts a master as removed if its reset has failed.
  */
-function removedMasters({ masters }: LiveCluster, parts: Parts): string[] {
+function removedMasters({ masters }: LiveCluster, { parts }: History): string[] {
+  // A reset of the whole cluster deletes every copy of the history, so none is left that names them.
+  const isForgotten = Object.keys(parts).length === 0;
   return masters.filter(({ greeting }) => !greeting.joined && !greeting.etcdData)
     .map(({ node }) => node.nodeName)
-    .filter((name) => parts[membershipOf(name)] === "removed");
+    .filter((name) => isForgotten || parts[membershipOf(name)] === "removed");
 }
 
 function membershipOf(node: string): string {

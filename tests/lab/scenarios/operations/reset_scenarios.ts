@@ -31,7 +31,7 @@ export const resetScenarios: readonly Scenario[] = [
     id: "reset-all",
     title: "Remove the whole cluster",
     what:
-      "All nodes are reset. Then a new cluster is installed on the same machines, with the same assets",
+      "All nodes are reset, and a second reset changes nothing. Then a new cluster is installed on the same machines, with the same assets",
     cluster: defaultCluster,
     run: resetAll,
   },
@@ -94,8 +94,8 @@ async function assertDrainFails(admin: Administrator): Promise<void> {
 }
 
 /** Asserts that a second reset changes nothing. */
-async function assertNothingToReset(admin: Administrator, name: string): Promise<void> {
-  const { stdout } = await admin.succeed("reset", name, "--json");
+async function assertNothingToReset(admin: Administrator, ...words: string[]): Promise<void> {
+  const { stdout } = await admin.succeed("reset", ...words, "--json");
   assert.equal(stdout.match(/"result":"(changed|failed)"/g), null, stdout);
 }
 
@@ -145,6 +145,7 @@ async function resetAll(admin: Administrator, addMetric: AddMetric): Promise<voi
     admin.succeed("reset", "--all", "--confirm", "lab", "--yes")
   );
   for (const name of [...masters, "w0", "w1"]) await assertClean(name);
+  await assertNothingToReset(admin, "--all", "--confirm", "lab");
   const install = await measureSeconds(() => admin.succeed("install"));
   await assertHealthy(admin, masters, 5);
   const clusterId = (json: string) => /"cluster_id":(\d+)/.exec(json)?.[1];
