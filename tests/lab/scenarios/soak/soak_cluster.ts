@@ -23,11 +23,10 @@ export class SoakCluster {
 
   private constructor(readonly admin: Administrator, private definition: object) {}
 
-  /** Creates machines. The cluster starts with the older release if the lab has it, so that it can be upgraded. */
+  /** Creates machines. The cluster starts with the older release, so that it can be upgraded. */
   static async create(): Promise<SoakCluster> {
     const admin = await Administrator.withFreshMachines();
-    const old = await oldDefinition(admin.key).catch(() => undefined);
-    return new SoakCluster(admin, old ?? await newDefinition(admin.key));
+    return new SoakCluster(admin, await oldDefinition(admin.key));
   }
 
   /** Installs the cluster, and starts the client. */

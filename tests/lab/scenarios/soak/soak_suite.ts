@@ -11,6 +11,7 @@ import {
   type Suite,
   type SuiteOptions,
 } from "../../runner/suite.ts";
+import { oldRelease } from "../operations/old_release.ts";
 import { assertNothingLost, type ClientReport } from "../operations/steady_client.ts";
 import { sleep, SoakCluster } from "./soak_cluster.ts";
 import { type SoakStep, soakSteps } from "./soak_steps.ts";
@@ -37,6 +38,7 @@ function soakTest(names: readonly string[], options: SuiteOptions): RunnableTest
   return {
     id: steps.length === soakSteps.length && minutes >= minutesForRelease ? "all" : "some",
     what: `${minutes} minutes of random operations and faults`,
+    build: [oldRelease.kubernetesVersion],
     attempt: async (addMetric, chance) => {
       const cluster = await SoakCluster.create();
       try {
