@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { hakubeVersion } from "../../../src/version.ts";
 import { codeChecksum } from "../../lab/runner/code_checksum.ts";
 import { readResults, writeResults } from "../../lab/runner/lab_results.ts";
@@ -99,4 +100,12 @@ Deno.test("a release needs a last run of each test that has passed with its vers
 
 Deno.test("only the three masters on cgroup v2 have to pass again after a fix", () => {
   assert.deepEqual(commandsOf(notPassed(passes, "after a fix")), ["virtual-machines debian-13"]);
+});
+
+Deno.test("the links of the generated tables lead to files", () => {
+  const page = new URL("../../../docs/development/lab-results.md", import.meta.url);
+  const tables = suites.map(({ section }) => section([])).join("\n");
+  const links = [...tables.matchAll(/\]\((\.\.\/[^)#]+)/g)].map(([, target]) => target ?? "");
+  assert.ok(links.length > 0);
+  assert.deepEqual(links.filter((target) => !existsSync(new URL(target, page))), []);
 });

@@ -26,7 +26,7 @@ function faultSection(results: readonly LabResult[]): string {
     "| fault | result | test |",
     "| --- | --- | --- |",
     ...labFaults.map((fault) => `${faultRow(fault)} ${outcome(fault)} |`),
-    ...integrationFaults.map((fault) => `${faultRow(fault)} [${fault.id}](../${fault.file}) |`),
+    ...integrationFaults.map((fault) => `${faultRow(fault)} [${fault.id}](../../${fault.file}) |`),
     "",
     "The tests cannot simulate these faults:",
     "",
