@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { benchGoals, type Goal, installName, renderName } from "../../lab/bench/bench_goals.ts";
-import { goalsTable, samplesTable } from "../../lab/bench/bench_tables.ts";
+import { goalsTable, samplesTable, samplesTableForUsers } from "../../lab/bench/bench_tables.ts";
 import type { Measurement, Samples } from "../../lab/bench/measure.ts";
 import { median } from "../../lab/bench/median.ts";
 
@@ -38,6 +38,18 @@ Deno.test("samplesTable() shows median, range, CPU time and highest memory use",
 Deno.test("samplesTable() shows no range for a single run", () => {
   const cells = row(samplesTable(samplesOf({ once: [2] })), "once");
   assert.deepEqual(cells.slice(0, 3), ["1", "2.00 s", "–"]);
+});
+
+Deno.test("samplesTableForUsers() does not count the runs", () => {
+  assert.equal(
+    samplesTableForUsers(samplesOf({ "a thing": [2, 0.0501, 12.34] })),
+    [
+      "| command |   time |        range | CPU time | memory |",
+      "| ------- | -----: | -----------: | -------: | -----: |",
+      "| a thing | 2.00 s | 0.050–12.3 s |   1.00 s | 100 MB |",
+      "",
+    ].join("\n"),
+  );
 });
 
 Deno.test("goalsTable() shows the ratio for upper and lower limits", () => {

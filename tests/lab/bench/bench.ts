@@ -8,7 +8,7 @@ import { presetsVariable } from "./preset_mirror.ts";
 import { benchGoals, type BenchPart } from "./bench_goals.ts";
 import { describeMachine } from "./bench_machine.ts";
 import { type BenchPrograms, findPrograms } from "./bench_programs.ts";
-import { goalsTable, samplesTable } from "./bench_tables.ts";
+import { goalsTable, samplesTable, samplesTableForUsers } from "./bench_tables.ts";
 import { benchIdle } from "./idle_bench.ts";
 import { benchInstall } from "./install_bench.ts";
 import type { Samples } from "./measure.ts";
@@ -120,7 +120,8 @@ endProgramsOnInterruption();
 for (const part of chosen) {
   await print(`${part} ...`);
   const samples = await parts[part](programs);
-  const result = samplesTable(samples);
-  await print(`\n${result}\n${goalsTable(benchGoals[part], samples)}`);
-  if (write && partsForUsers.includes(part)) await writeSection(page, part, result);
+  await print(`\n${samplesTable(samples)}\n${goalsTable(benchGoals[part], samples)}`);
+  if (write && partsForUsers.includes(part)) {
+    await writeSection(page, part, samplesTableForUsers(samples));
+  }
 }

@@ -28,6 +28,15 @@ function formatNumber(number: number): string {
 
 /** Formats all measurements: medians, the range of the time, and the highest memory use. */
 export function samplesTable(samples: Samples): string {
+  return markdownTable(sampleRows(samples));
+}
+
+/** Formats the same table for the manual, which leaves the number of runs to the page on benchmarks. */
+export function samplesTableForUsers(samples: Samples): string {
+  return markdownTable(sampleRows(samples).map(([name = "", _runs, ...rest]) => [name, ...rest]));
+}
+
+function sampleRows(samples: Samples): string[][] {
   const rows = [...samples].map(([name, measurements]) => {
     const of = (key: keyof Measurement) => measurements.map((one) => one[key]);
     const wall = of("wall");
@@ -43,7 +52,7 @@ export function samplesTable(samples: Samples): string {
       known("megabytes", `${Math.max(...of("megabytes")).toFixed(0)} MB`),
     ];
   });
-  return markdownTable([["command", "runs", "time", "range", "CPU time", "memory"], ...rows]);
+  return [["command", "runs", "time", "range", "CPU time", "memory"], ...rows];
 }
 
 /** The result of a goal. */
