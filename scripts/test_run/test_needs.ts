@@ -13,13 +13,17 @@ export interface Need {
 /** These names stand for more than a program in the Debian package of the same name. */
 const shortNames: Readonly<Record<string, Need>> = {
   "apt-get": program("apt-get", "apt"),
+  createrepo_c: program("createrepo_c", "createrepo-c"),
+  "dpkg-deb": program("dpkg-deb", "dpkg"),
   go: program("go", "golang-go"),
   groff: program("groff", "groff-base"),
   ip: program("ip", "iproute2"),
   ping: program("ping", "iputils-ping"),
   iptables: program("iptables-nft", "iptables"),
   nft: program("nft", "nftables"),
+  rpmbuild: program("rpmbuild", "rpm"),
   script: program("script", "bsdutils"),
+  ss: program("ss", "iproute2"),
   ssh: program("ssh-keygen", "openssh-client"),
   sshd: program("sshd", "openssh-server"),
   unshare: program("unshare", "util-linux"),

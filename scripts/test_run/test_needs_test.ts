@@ -12,3 +12,13 @@ Deno.test("a test can declare a program that no list knows", () => {
     "openssh-server",
   ]);
 });
+
+Deno.test("a program whose package has another name is installed by that name", () => {
+  const programs = ["createrepo_c", "dpkg-deb", "rpmbuild", "ss"];
+  assert.deepEqual(programs.map((name) => describeNeed(name).debianPackage), [
+    "createrepo-c",
+    "dpkg",
+    "rpm",
+    "iproute2",
+  ]);
+});
