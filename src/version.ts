@@ -1,2 +1,2 @@
 /** Version of hakube; goes into manifests and `hakube --version`. */
-export const hakubeVersion = "0.5.0";
+export const hakubeVersion = "0.6.0";
