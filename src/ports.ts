@@ -383,9 +383,7 @@ export type QuestionText = SafeText | string;
 export interface Screen {
   /** Whether standard input comes from it. */
   readonly hasInput: boolean;
-  /** Whether a person has started hakube there and waits for it, even if all standard streams are redirected. */
-  readonly isWatched: boolean;
-  /** Whether standard error goes to it. */
+  /** Whether standard error goes to it, directly or through a program such as `tee`. */
   readonly hasMessages: boolean;
   /** Its width, if that is known. */
   readonly columns?: () => number | undefined;

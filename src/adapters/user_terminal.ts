@@ -3,7 +3,6 @@ import { Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Screen } from "../ports.ts";
 import { Keyboard } from "./keyboard.ts";
-import { isUnattended } from "./unattended.ts";
 
 /** The terminal at which a person sits, wherever the standard streams lead. */
 export interface UserTerminal {
@@ -75,17 +74,26 @@ function columns(): number | undefined {
 /** A program such as `tee` needs a moment to show the earlier output, which would otherwise cover the question. */
 const pipeMilliseconds = 100;
 
-/** Says who can see this terminal, and writes to it. */
+/** Says which streams lead to this terminal, and writes to it. */
 export function screenOf(terminal: UserTerminal | undefined): Screen {
-  const hasMessages = Deno.stderr.isTerminal();
+  const isDirect = Deno.stderr.isTerminal();
   return {
     hasInput: Deno.stdin.isTerminal(),
-    isWatched: terminal !== undefined && !isUnattended(),
-    hasMessages,
+    hasMessages: isDirect || terminal !== undefined && areMessagesPiped(),
     columns,
     async show(text) {
-      if (!hasMessages) await sleep(pipeMilliseconds);
+      if (!isDirect) await sleep(pipeMilliseconds);
       terminal?.output.write(String(text));
     },
   };
+}
+
+/** Some shells make their pipes from sockets. If hakube cannot tell, it rather shows a plan twice than not at all. */
+function areMessagesPiped(): boolean {
+  try {
+    const { isFifo, isSocket } = Deno.statSync("/dev/fd/2");
+    return Boolean(isFifo || isSocket);
+  } catch {
+    return false;
+  }
 }

@@ -24,7 +24,7 @@ export interface CliContext extends WorkspaceContext {
 export interface CommandContext extends CliContext {
   readonly terminal: Terminal;
   readonly questions: {
-    /** Whether the user counts on a question. If hakube cannot ask it, that is no consent. */
+    /** Whether the user counts on a question, so that not even a first installation starts unasked. */
     readonly areExpected: boolean;
     /** Shows this text only to the person who gets the next question. */
     explain(text: SafeText): void;

@@ -258,7 +258,10 @@ export function buildProgram(
     .option("-v, --verbose", "print more details, such as the output of every step")
     .option("--no-color", "disable colors (or set NO_COLOR)")
     .option("--no-input", "never ask questions, as without a terminal")
-    .option("-i, --interactive", "always ask before a change, and stop if that is not possible")
+    .option(
+      "-i, --interactive",
+      "ask even before a first installation, and stop without a terminal",
+    )
     .exitOverride()
     .showSuggestionAfterError()
     .configureOutput({

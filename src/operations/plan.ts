@@ -25,7 +25,7 @@ export interface Operation {
   plan(cluster: LiveCluster): Promise<Plan>;
   /** It brings a cluster back. An edited library must not stop it, so it uses that of the binary then. */
   readonly rescues?: boolean;
-  /** It only tests the cluster, so it can run beside a change. */
+  /** It only tests the cluster and leaves nothing behind, so it can run beside a change. */
   readonly changesNothing?: boolean;
   /** It gives keys or CAs to masters. Then an old copy of the assets is refused; otherwise it gets a warning. */
   readonly installsKeys?: boolean;
@@ -80,7 +80,12 @@ export interface Plan {
 
 export type Confirmation =
   | { readonly kind: "none" }
-  | { readonly kind: "question"; readonly question: string }
+  | {
+    readonly kind: "question";
+    readonly question: string;
+    /** No running cluster changes, so hakube starts without an answer if there is no terminal. */
+    readonly isOptional?: true;
+  }
   | {
     /** The change loses data, so the user has to name the cluster. */
     readonly kind: "name";
@@ -183,4 +188,9 @@ export function workOf(
 /** Asks the user with yes or no. */
 export function ask(question: string): Confirmation {
   return { kind: "question", question };
+}
+
+/** Asks only in a terminal. That is enough for work that changes no running cluster. */
+export function askInTerminal(question: string): Confirmation {
+  return { kind: "question", question, isOptional: true };
 }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { ConnectionError, exitCodes } from "../../src/errors.ts";
 import type { Screen } from "../../src/ports.ts";
+import type { ProgramEnvironment } from "../support/fakes/cli_context.ts";
 import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 import { typingPrompter } from "../support/fakes/typing_prompter.ts";
 import {
@@ -15,7 +16,6 @@ import { documentsIn } from "../support/json_documents.ts";
 function screenWith(...streams: string[]): Screen & { shown: string } {
   return {
     hasInput: streams.includes("input"),
-    isWatched: streams.includes("person"),
     hasMessages: streams.includes("messages"),
     shown: "",
     show(text) {
@@ -29,51 +29,79 @@ Deno.test("the table has every command that changes machines", () => {
   assert.deepEqual(commandsWithoutRow(), []);
 });
 
-Deno.test("every command stops with 2 if it cannot ask a question that the user counts on", async () => {
+const home = { HOME: "/home/me", USER: "me" };
+
+/** The ways in which hakube cannot ask. */
+const withoutQuestion: readonly (readonly [string[], ProgramEnvironment])[] = [
+  [[], {}],
+  [[], { stdin: "yes\n" }],
+  [[], { stdin: "no\n", environment: { ...home, CI: "true" } }],
+  [[], { screen: screenWith("input") }],
+  [["--interactive"], {}],
+  [["--quiet"], {}],
+  [["--no-input"], { prompter: typingPrompter([]) }],
+];
+
+Deno.test("every command prints its plan and stops with 2 if it cannot ask", async () => {
   const shared = new Map();
   for (const command of changingCommands) {
     const { run, cluster, line } = await prepareCommand(command, shared);
-    const { code, stderr } = await run(["--interactive"]);
-    assert.deepEqual([code, cluster.runs], [exitCodes.usage, []], `${line}\n${stderr}`);
-    assert.match(stderr, /not confirmed[^]*add --(yes|confirm)/);
+    for (const [options, environment] of withoutQuestion) {
+      const { code, stderr } = await run(options, environment);
+      assert.deepEqual([code, cluster.runs], [exitCodes.usage, []], `${line}\n${stderr}`);
+      assert.match(stderr, line === "cancel" ? /^m0: /m : /^ {2}1\. \w/m, `${line} ${options}`);
+      assert.match(stderr, /not confirmed[^]*add --(yes|confirm)/);
+    }
+    assert.equal((await run(["--json"])).code, exitCodes.usage, line);
   }
-  const { run } = await prepareCommand({ line: "install", question: "" }, shared);
-  assert.equal((await run([], { screen: screenWith("input") })).code, exitCodes.usage);
 });
 
-Deno.test("a job, --no-input and --yes start without a question", async () => {
+Deno.test("hakube asks in a terminal, whatever the variable CI says", async () => {
   const { run, cluster } = await prepareCommand({ line: "install w0", question: "" });
-  const atTerminal = { prompter: typingPrompter([]) };
-  for (
-    const [options, environment] of [
-      [[], {}],
-      [["--interactive", "--yes"], {}],
-      [["--no-input"], atTerminal],
-      [["--yes"], atTerminal],
-      [[], { ...atTerminal, screen: screenWith() }],
-      [[], {
-        ...atTerminal,
-        screen: screenWith("person", "messages"),
-        environment: { CI: "true", HOME: "/home/me" },
-      }],
-    ] as const
-  ) {
-    const { code, stderr } = await run(options, environment);
-    assert.deepEqual([code, cluster.runs[0]], [0, "w0 node"], stderr);
+  const prompter = typingPrompter(["no"]);
+  const { code } = await run([], {
+    prompter,
+    screen: screenWith("messages"),
+    environment: { ...home, CI: "true" },
+  });
+  assert.deepEqual([code, cluster.runs], [exitCodes.interrupted, []]);
+});
+
+Deno.test("--yes starts without a question", async () => {
+  const { run, cluster } = await prepareCommand({ line: "install w0", question: "" });
+  for (const options of [["--yes"], ["--interactive", "--yes"], ["--no-input", "--yes"]]) {
+    for (const environment of [{}, { prompter: typingPrompter([]) }]) {
+      const { code, stderr } = await run(options, environment);
+      assert.deepEqual([code, cluster.runs[0]], [0, "w0 node"], stderr);
+    }
+  }
+});
+
+Deno.test("only a first installation starts unasked, and not if the user counts on a question", async () => {
+  for (const line of ["install", "apply"]) {
+    const { run, cluster } = await prepareCommand({ line, question: "" });
+    await cluster.files.remove("/site/assets/cluster.json");
+    // The record alone does not decide: the assets may be an old copy.
+    assert.deepEqual([(await run([])).code, cluster.runs], [exitCodes.usage, []]);
+    for (const name of cluster.nodes.keys()) cluster.wipe(name);
+    assert.equal((await run(["--interactive"])).code, exitCodes.usage);
+    assert.equal((await run([], { screen: screenWith("input") })).code, exitCodes.usage);
+    const { stderr } = await run([]);
+    assert.ok(cluster.runs.includes("m0 node"), stderr);
   }
 });
 
 Deno.test("the person who is asked sees the plan, also with --json and --quiet", async () => {
   const { run, cluster } = await prepareCommand({ line: "install", question: "" });
   for (const option of ["--json", "--quiet"]) {
-    const screen = screenWith("input", "person", "messages");
+    const screen = screenWith("input", "messages");
     const { code, stderr } = await run([option], { screen, prompter: typingPrompter(["no"]) });
     assert.equal(code, exitCodes.interrupted);
     assert.match(screen.shown, /run the boot scripts:\n +m0 /);
     assert.doesNotMatch(stderr, /boot scripts/);
   }
   const prompter = typingPrompter(["no"]);
-  const piped = { prompter, screen: screenWith("person"), stdin: await cluster.definition() };
+  const piped = { prompter, screen: screenWith(), stdin: await cluster.definition() };
   await cluster.run(["install", "-", "--assets-dir", "/site/assets"], piped);
   assert.deepEqual([prompter.questions.length, cluster.runs], [1, []]);
 });

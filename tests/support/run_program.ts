@@ -1,3 +1,5 @@
+import { hakubeCommand } from "../../scripts/hakube_command.ts";
+
 export interface ProgramResult {
   readonly code: number;
   readonly stdout: string;
@@ -22,9 +24,12 @@ export async function runProgram(
   [program = "", ...args]: readonly string[],
   { stdin, ...settings }: ProgramSettings = {},
 ): Promise<ProgramResult> {
+  const hakube = hakubeCommand().at(-1) ?? "";
   const child = new Deno.Command(program, {
     args,
     ...settings,
+    // hakube would ask its questions at the terminal of the person who runs the tests.
+    detached: [program, ...args].some((word) => word.includes(hakube)),
     stdin: stdin === undefined ? "null" : "piped",
     stdout: "piped",
     stderr: "piped",

@@ -65,16 +65,17 @@ export interface ConfirmFlags {
 }
 
 /**
- * Gets the user's consent to a plan. Only a job, where nobody expects a question, starts without an answer.
+ * Gets the user's consent to a plan. Without a terminal, that is `--yes`, or `--confirm` where the name is needed.
  * @returns whether a person has answered a plain question
  * @throws InterruptedError when the answer is no; UsageError when an option has to replace a question
  */
 export async function confirmPlan(
   confirmation: Confirmation,
   clusterName: string,
-  { yes, confirm, lost }: ConfirmFlags,
-  { ports: { prompter }, questions }: CommandContext,
+  flags: ConfirmFlags,
+  context: CommandContext,
 ): Promise<boolean> {
+  const [{ yes, confirm, lost }, { prompter }] = [flags, context.ports];
   if (confirmation.kind === "name") {
     await confirmLost(confirmation.lost ?? [], lost, prompter);
     await confirmName(clusterName, confirm, { ...confirmation, prompter });
@@ -85,12 +86,20 @@ export async function confirmPlan(
     if (await prompter.confirm(confirmation.question)) return true;
     throw new InterruptedError("nothing was changed");
   }
-  if (!questions.areExpected) return false;
-  throw new UsageError(
-    `not confirmed: there is no terminal to ask ${quote(confirmation.question)}`,
-    [
-      "nothing was changed; run the same command in a terminal",
-      "or, to start without a question, add --yes",
-    ],
-  );
+  if (!lacksConsent(confirmation, flags, context)) return false;
+  throw new UsageError(`not confirmed: hakube cannot ask ${quote(confirmation.question)}`, [
+    "nothing was changed; to agree to this plan, add --yes",
+    "or run the command in a terminal, without --no-input",
+  ]);
+}
+
+/** Whether {@link confirmPlan} will refuse, because it needs an answer that neither a person nor an option can give. */
+export function lacksConsent(
+  confirmation: Confirmation,
+  { yes, confirm }: ConfirmFlags,
+  { ports: { prompter }, questions }: CommandContext,
+): boolean {
+  if (confirmation.kind === "none" || prompter.interactive) return false;
+  if (confirmation.kind === "name") return confirm === undefined;
+  return !yes && (!confirmation.isOptional || questions.areExpected);
 }

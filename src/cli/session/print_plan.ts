@@ -21,6 +21,7 @@ import { printPreflightReport } from "../output/preflight_view.ts";
 import { limitLines } from "../output/table.ts";
 import { printDocument, type Terminal, warn } from "../output/terminal.ts";
 import type { OutsideFile } from "../../workspace/inputs/approved_files.ts";
+import { type ConfirmFlags, lacksConsent } from "./confirm.ts";
 import type { PendingRender } from "./pending_render.ts";
 import type { FailedLogin } from "../../operations/failed_logins.ts";
 import { linesIf, listNames } from "../../text.ts";
@@ -46,9 +47,10 @@ export interface ShownPlan {
  */
 export function printPlan(
   shown: ShownPlan,
-  options: OperationOptions,
-  { terminal, questions }: CommandContext,
+  options: OperationOptions & ConfirmFlags,
+  context: CommandContext,
 ): void {
+  const { terminal, questions } = context;
   const { json, quiet, verbose, dryRun } = options;
   const { document, stages, preflight, confirmation, failedLogins } = shown.plan;
   // Without a question, there is nothing to approve.
@@ -65,7 +67,8 @@ export function printPlan(
     };
     printDocument<JsonDocument>(terminal, { ...document, ...added });
   }
-  const isHidden = json || quiet && !dryRun;
+  const endsHere = dryRun || stages.length > 0 && lacksConsent(confirmation, options, context);
+  const isHidden = json || quiet && !endsHere;
   const tell = (text: SafeText): void => isHidden ? questions.explain(text) : terminal.err(text);
   for (const line of isHidden ? undoneLines(shown) : []) warn(terminal, line);
   tell(planText(shown, verbose ?? false));

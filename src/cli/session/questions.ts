@@ -10,22 +10,21 @@ const maxUnseenMessages = 10_000;
 /** The width of a terminal that does not report its size. */
 const defaultColumns = 80;
 
-/** Decides whether a person is there to answer, and shows that person what each question is about. */
+/** Decides whether hakube can ask, and shows the person what each question is about. */
 export class Questions {
   /** All questions of a command go through it. */
   readonly prompter: Prompter;
   readonly #screen: Screen;
-  readonly #isCi: boolean;
   #options: Pick<GlobalOptions, "input" | "interactive"> = { input: true };
   /** What the person has not seen since the last question. */
   #unseen: SafeText[] = [];
 
-  constructor({ ports: { prompter }, screen, environment }: CliContext) {
+  constructor({ ports: { prompter }, screen }: CliContext) {
     this.#screen = screen;
-    this.#isCi = !["", "false"].includes(environment("CI") ?? "");
-    const canAsk = (): boolean => this.#isAttended && prompter.interactive;
+    const canAsk = (): boolean =>
+      prompter.interactive && (this.#options.interactive ?? this.#options.input);
     const ask = <Answer>(question: () => Promise<Answer>): Promise<Answer> =>
-      this.#unseen.length === 0 ? question() : this.#showUnseen().then(question);
+      this.#showUnseen().then(question);
     this.prompter = {
       get interactive() {
         return canAsk();
@@ -47,12 +46,7 @@ export class Questions {
     return interactive === true || input && this.#screen.hasInput;
   }
 
-  /** Some CI systems pretend to have a terminal for the output. */
-  get #isAttended(): boolean {
-    return this.areExpected || this.#options.input && this.#screen.isWatched && !this.#isCi;
-  }
-
-  /** Returns a terminal whose messages are repeated before the next question, if they go to a pipe or a file. */
+  /** Returns a terminal whose messages are repeated before the next question, if they go to a file. */
   watch(terminal: Terminal): Terminal {
     return this.#screen.hasMessages
       ? terminal
@@ -66,8 +60,9 @@ export class Questions {
   }
 
   #showUnseen(): Promise<void> {
+    const isEmpty = this.#unseen.length === 0;
     const unseen = safe`${this.#unseen.splice(0)}`;
-    if (this.#screen.hasMessages) return this.#screen.show(unseen);
+    if (this.#screen.hasMessages || isEmpty) return this.#screen.show(unseen);
     // The messages were written for a file, which has no width and no colors.
     const lines = [
       "",

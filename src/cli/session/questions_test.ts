@@ -10,13 +10,12 @@ Deno.test("Questions repeats redirected messages in lines that fit, and leaves t
   let shown = "";
   const screen: Screen = {
     hasInput: true,
-    isWatched: true,
     hasMessages: false,
     columns: () => 44,
     show: (text) => Promise.resolve(void (shown += text)),
   };
   const ports = { prompter: typingPrompter(["yes"]) };
-  const context = { ports, screen, environment: () => undefined } as unknown as CliContext;
+  const context = { ports, screen } as unknown as CliContext;
   const [questions, file] = [new Questions(context), new FakeTerminal()];
   const line = "Each node is drained first. Its pods lose their emptyDir volumes.";
   questions.watch(file).err(safe`${line}\n`);

@@ -14,7 +14,7 @@ import {
 import { assertClusterExists } from "../../cluster/no_cluster.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import type { CheckedPlan } from "../../operations/check_work.ts";
-import { allScripts, ask, type Operation } from "../../operations/plan.ts";
+import { allScripts, askInTerminal, type Operation } from "../../operations/plan.ts";
 import { linesIf } from "../../text.ts";
 import { carryOut } from "../../operations/carry_out.ts";
 import { safe, safeLines } from "../../safe_text.ts";
@@ -134,7 +134,7 @@ async function approve(
   const { clusterName, recipients } = spec.definition;
   // Without stages, no script runs, and the operation's question would name a risk that does not exist.
   const isOnlyRender = plan.stages.length === 0 && options.edit === undefined;
-  const confirmation = isOnlyRender ? ask("Render the assets?") : plan.confirmation;
+  const confirmation = isOnlyRender ? askInTerminal("Render the assets?") : plan.confirmation;
   const wasAsked = (plan.stages.length > 0 || render !== undefined) &&
     await confirmPlan(confirmation, clusterName, options, context);
   if (!plan.onlyRehearses) await approveRecipients(recipients, options, wasAsked, context);

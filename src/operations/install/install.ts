@@ -8,7 +8,7 @@ import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { selectNodes } from "../../cluster/select_nodes.ts";
 import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { UsageError } from "../../errors.ts";
-import { ask, type Operation, type Plan } from "../plan.ts";
+import { ask, askInTerminal, type Operation, type Plan } from "../plan.ts";
 import { type Differences, noDifferences } from "../planner/differences.ts";
 import { orderTasks } from "../planner/order_tasks.ts";
 import { planTasks } from "../planner/plan_tasks.ts";
@@ -78,6 +78,7 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
     installation,
   });
   const leftOut = describeChanges(before ?? {}, spec);
+  const question = "Run these scripts as root on these machines?";
   return {
     ...planned,
     document: {
@@ -89,7 +90,7 @@ async function planInstall(cluster: LiveCluster, request: InstallRequest): Promi
     // A new cluster has no record before its boot scripts have run.
     ...request.opensFirewall &&
       { verify: () => recordOpenFirewall(cluster.ports, assets.directory) },
-    confirmation: ask("Run these scripts as root on these machines?"),
+    confirmation: bootstrap.etcd === "new" ? askInTerminal(question) : ask(question),
     nextSteps: () => before ? leftOutHint(leftOut) : firstSteps(assets.directory, spec.definition),
   };
 }

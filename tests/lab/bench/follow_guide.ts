@@ -44,7 +44,8 @@ const admission = {
 /** Runs a line in a shell, and requires it to succeed. @returns its standard output */
 async function type({ directory }: Administrator, line: string): Promise<string> {
   await print(`$ ${line}`);
-  const command = line.replace(/^hakube install$/, "$& --yes --accept-new-host-keys")
+  const command = line.replace(/^hakube (install|apply)$/, "$& --accept-new-host-keys")
+    .replace(/^hakube (install|apply)\b/, "$& --yes")
     .replace(/^hakube/, () => hakubeCommand().map(quoteForShell).join(" "));
   const stdout = await expectSuccess(inNetwork([
     "env",

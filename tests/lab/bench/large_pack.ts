@@ -63,7 +63,7 @@ export async function measureUpload(
   };
   // Without this program, the command ends where it would start the boot scripts.
   await onMasters("ln -sf /bin/false /usr/local/sbin/systemd-run");
-  const command = [...program, "install", "--accept-new-host-keys", ...options];
+  const command = [...program, "install", "--yes", "--accept-new-host-keys", ...options];
   const result = await runProgram([...enterLab, ...timed(command)], { cwd });
   await onMasters("rm -rf /var/lib/hakube-mirror");
   return measurementOf(command, { ...result, code: 0 }, /(: has the pack.*){3}/s);

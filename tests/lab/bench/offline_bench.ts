@@ -10,7 +10,7 @@ import { measure, type Measurement, type Samples } from "./measure.ts";
 export async function benchOffline({ chosen }: BenchPrograms): Promise<Samples> {
   const install = async (admin: Administrator): Promise<Measurement[]> => {
     await admin.succeed("render");
-    const command = [labProgram, "net", ...chosen, "install", "--accept-new-host-keys"];
+    const command = [labProgram, "net", ...chosen, "install", "--yes", "--accept-new-host-keys"];
     return [await measure(command, admin.directory, Deno.env.toObject())];
   };
   const samples = new Map<string, Measurement[]>();

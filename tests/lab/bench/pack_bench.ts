@@ -23,6 +23,10 @@ export async function benchPack({ chosen }: BenchPrograms): Promise<Samples> {
   const pack = { file: "./site.tar", sha256 };
   await Deno.writeTextFile(path, JSON.stringify({ ...definition, pack }));
   await renderTestAssets(site.directory);
-  await sampler.take(uploadName, [...chosen, "install", "--accept-new-host-keys"], /has the pack/);
+  await sampler.take(
+    uploadName,
+    [...chosen, "install", "--yes", "--accept-new-host-keys"],
+    /has the pack/,
+  );
   return sampler.samples;
 }

@@ -14,6 +14,7 @@ import {
   run,
 } from "./lab.ts";
 import { Rig } from "../../support/rig.ts";
+import { withYes } from "../../support/with_yes.ts";
 
 /** One program that is hakube, in a directory and in the lab's network. */
 class LabProgram extends Rig {
@@ -25,7 +26,7 @@ class LabProgram extends Rig {
   }
 
   hakube(...words: string[]): Promise<ProgramResult> {
-    return inNetwork([...this.command, ...words], this.settings);
+    return inNetwork([...this.command, ...withYes(words)], this.settings);
   }
 }
 
@@ -88,11 +89,11 @@ export class Administrator extends Rig implements AsyncDisposable {
     await this.define({ ...this.#definition, ...changes });
   }
 
-  /** Runs hakube in the directory, for twenty minutes at most. */
+  /** Runs hakube in the directory, for twenty minutes at most. It agrees to changes with `--yes`. */
   hakube(...args: string[]): Promise<ProgramResult> {
     this.history.push(args);
     const settings = { cwd: this.directory, seconds: 1200, env: this.environment };
-    return inNetwork([...hakubeCommand(), ...args], settings);
+    return inNetwork([...hakubeCommand(), ...withYes(args)], settings);
   }
 
   /**

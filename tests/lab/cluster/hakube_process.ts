@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { hakubeCommand } from "../../../scripts/hakube_command.ts";
 import { networkNamespace } from "./lab.ts";
+import { withYes } from "../../support/with_yes.ts";
 
 /** An event that commands such as `hakube install --json` print. */
 export interface HakubeEvent {
@@ -35,7 +36,7 @@ export class HakubeProcess {
     const network = `--net=/run/netns/${networkNamespace}`;
     this.#onEvent = onEvent;
     this.#process = new Deno.Command("nsenter", {
-      args: [network, "--", ...hakubeCommand(), ...args, "--json"],
+      args: [network, "--", ...hakubeCommand(), ...withYes(args), "--json"],
       cwd: directory,
       env,
       stdin: "null",

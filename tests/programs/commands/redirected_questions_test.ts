@@ -1,7 +1,8 @@
-// needs: script
+// needs: script, setsid (util-linux)
 import assert from "node:assert/strict";
 import { exitCodes } from "../../../src/errors.ts";
 import { changingCommands } from "../../support/in_process/changing_commands.ts";
+import { outputOf } from "../../support/run_program.ts";
 import { temporaryDirectory } from "../../support/temporary_directory.ts";
 import { TerminalProcess } from "../../support/terminal_process.ts";
 
@@ -17,7 +18,7 @@ for (
     "yes | HAKUBE 2>&1 | tee log",
   ]
 ) {
-  Deno.test(`every command shows its plan in the terminal, and waits for the answer: ${line}`, async () => {
+  Deno.test(`every command shows its plan once in the terminal, and waits for the answer: ${line}`, async () => {
     await using directory = await temporaryDirectory();
     await using shell = TerminalProcess.start(["sh", "-c", line.replace("HAKUBE", hakube)], {
       cwd: directory.path,
@@ -26,7 +27,8 @@ for (
     });
     for (const { line, question } of changingCommands) {
       const plan = await shell.until(question);
-      assert.match(plan, line === "cancel" ? /m0: / : /^ {2}1\. \w/m, line);
+      const starts = plan.match(line === "cancel" ? /m0: /g : /^ {2}1\. \w/gm);
+      assert.equal(starts?.length, 1, `${line}\n${plan}`);
       await shell.type("n\r");
       await shell.until("✔");
       await shell.until("\n");
@@ -39,25 +41,13 @@ for (
   });
 }
 
-Deno.test("nobody watches a job in the background, one of nohup, or one whose outputs a program reads", async () => {
+Deno.test("without a terminal, every command stops with 2, whatever its input says", async () => {
   await using directory = await temporaryDirectory();
-  await Deno.writeTextFile(
-    `${directory.path}/look.ts`,
-    `import { isUnattended } from "${import.meta.dirname}/../../../src/adapters/unattended.ts";
-    Deno.writeTextFileSync("seen", isUnattended() + " ", { append: true });`,
-  );
-  const look = `${deno} --no-config look.ts </dev/null`;
-  const lines = [
-    `${look} 2>&1 | cat`,
-    `${look} 2>log | cat`,
-    `nohup ${look} >log 2>&1`,
-    `${look} >log 2>&1 & wait`,
-    `{ ${look} 2>&3 | cat; } 3>&1 | cat`,
-  ];
-  await using shell = TerminalProcess.start(["bash", "-mc", lines.join("\n")], {
+  await outputOf(["setsid", "--wait", "sh", "-c", `yes | nohup ${hakube} 2>&1 | cat >log`], {
     cwd: directory.path,
-    env: Deno.env.toObject(),
   });
-  await shell.end();
-  assert.equal(await Deno.readTextFile(`${directory.path}/seen`), "false false true true true ");
+  assert.deepEqual(
+    JSON.parse(await Deno.readTextFile(`${directory.path}/results.json`)),
+    changingCommands.map(({ line }) => ({ line, code: exitCodes.usage, runs: [] })),
+  );
 });

@@ -96,7 +96,7 @@ export async function runInProcess(
 
 function screenFor({ interactive }: Prompter): Screen {
   const show = () => Promise.resolve();
-  return { hasInput: interactive, isWatched: interactive, hasMessages: interactive, show };
+  return { hasInput: interactive, hasMessages: interactive, show };
 }
 
 /** Only a signal ends a tunnel. Its pauses must let other work run, so they take a moment of real time. */

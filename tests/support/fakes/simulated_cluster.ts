@@ -27,6 +27,7 @@ import { mirrorAssets } from "../../../src/spec/site/pack_mirror.ts";
 import { type ClusterSpec, getNodeSpec } from "../../../src/spec/spec.ts";
 import { firstTaints, formatTaint, isRemoval, taintIdentity } from "../../../src/spec/taints.ts";
 import { Rig } from "../rig.ts";
+import { withYes } from "../with_yes.ts";
 import { definitionPath, installedSite } from "./installed_site.ts";
 import {
   type ProgramEnvironment,
@@ -86,6 +87,12 @@ export interface Damage {
 /** What a node answers about the state of the cluster, by request. */
 export type StateAnswers = Readonly<Record<string, object>>;
 
+/** A launcher that can hold the cluster's lock. */
+interface LockSession {
+  holder: string;
+  hasEnded?: true;
+}
+
 /** A script of hakube on a node. */
 interface Program {
   readonly greeting: object;
@@ -127,6 +134,8 @@ export class SimulatedCluster extends Rig {
   onRun: (bundle: ReadonlyMap<string, string>) => boolean = () => true;
   /** Gets each run that has succeeded, when {@link plan} is that of its command. */
   afterRun: (phase: string, bundle: ReadonlyMap<string, string>) => void = () => {};
+  /** Gets the name of each master that has stored the history. */
+  afterRemember: (name: string) => void = () => {};
   /** What a run prints. */
   output: (bundle: ReadonlyMap<string, string>) => string = () => "";
   /** What a node answers to a request of `hakube support`. */
@@ -159,12 +168,14 @@ export class SimulatedCluster extends Rig {
   /** What the launcher of each machine has kept from earlier runs. */
   readonly kept = new Map<string, Partial<NodeGreeting>>();
   /** The session that has the cluster's lock on each master. */
-  readonly locks = new Map<string, { holder: string }>();
+  readonly locks = new Map<string, LockSession>();
   readonly files: ProgramFiles;
   /** The spec whose settings the cluster stores. */
   #stored!: ClusterSpec;
   /** Names of the nodes that were reset while they were off. */
   readonly #removed = new Set<string>();
+  /** The last break of the connections to each node. */
+  readonly #breaks = new Map<string, symbol>();
   readonly #random = new SeededRandom();
   #loaded!: LoadedCluster;
   /** Whether the definition has changed since it was loaded. */
@@ -235,12 +246,12 @@ export class SimulatedCluster extends Rig {
     return cluster;
   }
 
-  /** Runs a command of hakube for this cluster, at the time of the clock. */
+  /** Runs a command of hakube for this cluster, at the time of the clock. It agrees to changes with `--yes`. */
   hakube(...words: string[]): Promise<ProgramResult> {
-    return this.run([...words, "--file", definitionPath], {});
+    return this.run([...withYes(words), "--file", definitionPath], {});
   }
 
-  /** The same with another environment, and without the definition. */
+  /** Runs exactly these words, in another environment. */
   async run(words: readonly string[], environment: ProgramEnvironment): Promise<ProgramResult> {
     this.runs.length =
       this.logins.length =
@@ -280,6 +291,17 @@ export class SimulatedCluster extends Rig {
       ...node.taints.filter((taint) => !replaced.includes(taintIdentity(taint))),
       ...changes.filter((change) => !isRemoval(change)),
     ];
+  }
+
+  /** Ends the launchers that hold the lock, as a minute without a word from hakube does. */
+  endLocks(): void {
+    for (const session of this.locks.values()) session.hasEnded = true;
+    this.locks.clear();
+  }
+
+  /** From here on, the logins to a node that hakube has made so far open no session. */
+  breakConnections(name: string): void {
+    this.#breaks.set(name, Symbol());
   }
 
   /** Replaces a node's machine with an empty one. */
@@ -513,12 +535,17 @@ export class SimulatedCluster extends Rig {
         if (this.unreachable.has(nodeName)) {
           return Promise.reject(new ConnectionError("unreachable", "no route to host", []));
         }
+        const lastBreak = this.#breaks.get(nodeName);
         return Promise.resolve({
           user: "root",
-          run: async (command) =>
-            command.endsWith(" hakube-pack") && this.runPackProgram
+          run: async (command) => {
+            if (this.#breaks.get(nodeName) !== lastBreak) {
+              throw new ConnectionError("lost", "the connection has broken");
+            }
+            return command.endsWith(" hakube-pack") && this.runPackProgram
               ? await this.runPackProgram(nodeName, command)
-              : channelTo(await start(nodeName, command), this.received),
+              : channelTo(await start(nodeName, command), this.received);
+          },
           forward: () => Promise.reject(new Error("unexpected forwarding")),
           interactive: () => Promise.resolve({ code: 0, signal: undefined }),
           [Symbol.asyncDispose]: () => Promise.resolve(),
@@ -600,8 +627,9 @@ export class SimulatedCluster extends Rig {
 
   async #launcher(name: string): Promise<Program> {
     const greeting = await this.#facts(name);
-    const session = { holder: "" };
+    const session: LockSession = { holder: "" };
     const answer = async (bytes: Uint8Array): Promise<Output> => {
+      if (session.hasEnded) return { pieces: [], isLast: true };
       if (requestIn(bytes) === "describe") {
         const { units, files, host = "" } = this.#inEffect(name);
         return { pieces: [{ hakube: "described", text: `${units}\n\n${files}\n${host}` }] };
@@ -614,6 +642,7 @@ export class SimulatedCluster extends Rig {
       if (requestIn(bytes) === "remember") {
         const [, changes = ""] = new TextDecoder().decode(bytes).split(/\s/);
         this.kept.set(name, { ...this.kept.get(name), changes });
+        this.afterRemember(name);
         return { pieces: [{ hakube: "remembered" }] };
       }
       // The bundle follows the request.
@@ -628,14 +657,17 @@ export class SimulatedCluster extends Rig {
     return { greeting, answer, onExit };
   }
 
-  async #lock(name: string, session: { holder: string }, request: Uint8Array): Promise<object> {
+  async #lock(name: string, session: LockSession, request: Uint8Array): Promise<object> {
     const [, who = "", force] = new TextDecoder().decode(request).split(/\s/);
     const owner = force === "force" ? session : this.locks.get(name) ?? session;
     const hadLock = session.holder !== "";
     if (owner !== session) return { hakube: "taken", holder: owner.holder, isLost: hadLock };
     if (hadLock) return { hakube: "locked" };
     this.locks.set(name, Object.assign(session, { holder: who }));
-    return { hakube: "locked", changes: (await this.#facts(name)).changes };
+    return {
+      hakube: "locked",
+      changes: this.kept.get(name)?.changes ?? (await this.#facts(name)).changes,
+    };
   }
 
   /** What a master reports about the members of the cluster. */

@@ -20,7 +20,7 @@ import { safe } from "../../../safe_text.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { OperationOptions } from "../../options.ts";
 import { printDocument } from "../../output/terminal.ts";
-import { confirmPlan } from "../../session/confirm.ts";
+import { confirmPlan, lacksConsent } from "../../session/confirm.ts";
 import { openFiles } from "../../session/open_files.ts";
 import { reachNodes, type ReadOptions } from "../../session/reach_nodes.ts";
 
@@ -63,18 +63,21 @@ async function stopRuns(
   { json, quiet, dryRun, yes }: CancelOptions,
   context: CommandContext,
 ): Promise<readonly NodeRunState[]> {
+  const count = runs.filter(({ state }) => state === "running").length;
+  const question = ask(`Stop ${formatCount(count, "script")}?`);
+  const endsWithList = dryRun || count > 0 && lacksConsent(question, { yes }, context);
   const say = (text: string, isError = false): void => {
-    if (!json && (!quiet || dryRun || isError)) context.terminal.err(safe`${text}\n`);
+    if (!json && (!quiet || endsWithList || isError)) context.terminal.err(safe`${text}\n`);
     else context.questions.explain(safe`${text}\n`);
   };
   const report = (run: NodeRunState): NodeRunState => {
     say(`${run.node}: ${run.message}`, run.state === "unreachable");
     return run;
   };
-  const count = runs.map(report).filter(({ state }) => state === "running").length;
+  runs.forEach(report);
   if (runs.length === 0) say("no script is running");
   if (count === 0 || dryRun) return runs;
-  await confirmPlan(ask(`Stop ${formatCount(count, "script")}?`), "", { yes }, context);
+  await confirmPlan(question, "", { yes }, context);
   say("waiting until each script reaches a safe point; then you can continue with its command");
   return await Promise.all(runs.map(async (run) => {
     const node = run.state === "running" ? nodes.get(run.node) : undefined;

@@ -50,7 +50,7 @@ async function installAgain(
     return code === 0 ? undefined : stdout;
   });
   for (let run = 0; run < comparison.runs; run++) {
-    await comparison.take(name, [...program, "install"], cwd);
+    await comparison.take(name, [...program, "install", "--yes"], cwd);
   }
 }
 

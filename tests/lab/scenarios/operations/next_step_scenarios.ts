@@ -11,6 +11,7 @@ import type { AddMetric } from "../../runner/lab_results.ts";
 import { oldDefinition, oldRelease } from "./old_release.ts";
 import { measureSeconds, onEach, untilHealthyStatus, withSettings } from "./running_cluster.ts";
 import type { ClusterShape, Scenario } from "./scenario.ts";
+import { withYes } from "../../../support/with_yes.ts";
 
 /** Three masters with the release before the default. Their kubelets notice soon that a disk has space again. */
 const cluster: ClusterShape = {
@@ -214,8 +215,11 @@ async function heal(
   addMetric("healed", seconds);
 }
 
-/** Runs a line in the administrator's shell. @returns its output */
-function paste(admin: Administrator, line: string): Promise<string> {
+/** Runs a line in the administrator's shell, and agrees to its changes. @returns its output */
+function paste(admin: Administrator, hint: string): Promise<string> {
+  const line = hint.split(" && ").map((command) =>
+    command.replace(/(?<=^hakube ).*/, (words) => withYes(words.split(" ")).join(" "))
+  ).join(" && ");
   const program = `hakube() { ${hakubeCommand().map(quoteForShell).join(" ")} "$@"; }`;
   const settings = { cwd: admin.directory, seconds: 1200 };
   return expectSuccess(inNetwork(["bash", "-c", `${program}; ${line}`], settings));

@@ -2,6 +2,7 @@ import { hakubeCommand } from "../../../../scripts/hakube_command.ts";
 import { inNetwork } from "../../cluster/lab.ts";
 import { agePair } from "../../../support/samples/team.ts";
 import { outputOf, type ProgramResult } from "../../../support/run_program.ts";
+import { withYes } from "../../../support/with_yes.ts";
 
 export interface TeamMember {
   readonly recipient: string;
@@ -25,7 +26,7 @@ export async function teamMember(home: string): Promise<TeamMember> {
     definition: `${cwd}/cluster.yaml`,
     shell: (script: string) => outputOf(["sh", "-ec", script], { cwd }),
     hakube: (line: string) =>
-      inNetwork([...notePid, ...env, ...hakubeCommand(), ...line.split(" ")], {
+      inNetwork([...notePid, ...env, ...hakubeCommand(), ...withYes(line.split(" "))], {
         cwd,
         seconds: 1200,
       }),

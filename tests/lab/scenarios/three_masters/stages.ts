@@ -8,6 +8,7 @@ import { until } from "../../../support/until.ts";
 import { oldRelease } from "../operations/old_release.ts";
 import { type ProgramResult, runProgram } from "../../../support/run_program.ts";
 import { nodeNames, type Site } from "./site.ts";
+import { withYes } from "../../../support/with_yes.ts";
 
 export type Stage = readonly [name: string, work: () => Promise<void>];
 
@@ -19,7 +20,7 @@ export type Stage = readonly [name: string, work: () => Promise<void>];
 export function stages(site: Site, directory: string): readonly Stage[] {
   const patience = site.isSlow ? 900 : 180;
   const hakube = (...args: string[]): Promise<ProgramResult> =>
-    runProgram([...site.enter, ...hakubeCommand(), ...args], { cwd: directory });
+    runProgram([...site.enter, ...hakubeCommand(), ...withYes(args)], { cwd: directory });
   const kubectl = (args: string): Promise<ProgramResult> =>
     site.run("m1", `kubectl --kubeconfig=/etc/kubernetes/admin.conf --request-timeout=20s ${args}`);
   const untilSuccess = async (what: string, attempt: () => Promise<ProgramResult>) =>
