@@ -151,6 +151,9 @@ export class PreconditionError extends HakubeError {
   readonly kind = "check-failed";
 }
 
+/** This command does not have the cluster's lock, or has lost it. */
+export class LockError extends PreconditionError {}
+
 /** The user pressed Ctrl-C, or answered a question with no. */
 export class InterruptedError extends HakubeError {
   readonly kind = "interrupted";

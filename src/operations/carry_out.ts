@@ -63,6 +63,7 @@ export async function carryOut(
       if (index > 0 || !isFresh) await checkAgain(stage, cluster);
       if (plan.showsStagePlans && stage.document) observer.showDocument(await stage.document());
       if (nodes.includes(anyCoordinator)) sequence.coordinator = await findCoordinator(cluster);
+      await cluster.runs.assertMayStart();
       await stage.before?.();
       await run(sequence);
       if (sequence.failed === undefined) await stage.after?.();

@@ -41,7 +41,7 @@ function byAffectedNode(outcome: NodeOutcome): NodeOutcome[] {
   const forAll = (changes: Partial<NodeOutcome>): NodeOutcome[] =>
     delegation.nodes.map((node) => ({ ...outcome, ...changes, node }));
   if (state === "failed") return forAll({ message: delegatedFailure(outcome, delegation) });
-  if (state === "skipped") return forAll({ message: "not finished: you stopped it" });
+  if (state === "skipped") return forAll({ message: "not finished: the command was stopped" });
   if (state !== "unreachable" && state !== "disconnected") return forAll({});
   // This time, the master itself has the problem.
   const { ranOn } = delegation;

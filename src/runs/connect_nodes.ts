@@ -31,6 +31,7 @@ export class ConnectedNode implements AsyncDisposable {
   /** A launcher that waits for its first request. */
   #session: LauncherSession | undefined;
   #closed = false;
+  #reconnecting: Promise<void> | undefined;
 
   private constructor(
     node: NodeDefinition,
@@ -59,6 +60,11 @@ export class ConnectedNode implements AsyncDisposable {
   /** The current connection; {@link reconnect} replaces it. */
   get connection(): SshConnection {
     return this.#connection;
+  }
+
+  /** Whether hakube has logged out for good. */
+  get isClosed(): boolean {
+    return this.#closed;
   }
 
   /** Returns an unused launcher. Each launcher serves one run. */
@@ -105,10 +111,15 @@ export class ConnectedNode implements AsyncDisposable {
   }
 
   /**
-   * Replaces a lost connection. {@link session} uses the new one from then on.
+   * Replaces a lost connection. {@link session} uses the new one from then on. A run and the cluster's lock can need that
+   * at the same time, and then share one login.
    * @throws ConnectionError
    */
-  async reconnect(): Promise<void> {
+  reconnect(): Promise<void> {
+    return this.#reconnecting ??= this.#logInAgain().finally(() => this.#reconnecting = undefined);
+  }
+
+  async #logInAgain(): Promise<void> {
     // Only the launcher may have hung, so close the old connection first.
     await this.#connection[Symbol.asyncDispose]();
     const { connection, session } = await open(this.node, this.#options);

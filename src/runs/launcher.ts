@@ -310,7 +310,8 @@ export function startRequest(run: {
   return `start ${run.runId} ${run.scriptSha256} ${run.bundleLength} ${run.bundleSha256} ${startedBy}\n`;
 }
 
-function asWord(startedBy: string): string {
+/** Writes who has started a command as the launcher accepts it. */
+export function asWord(startedBy: string): string {
   return startedBy.replaceAll(/[^A-Za-z0-9@._-]/g, "_") || "unknown";
 }
 

@@ -1,4 +1,4 @@
-import { ConnectionError, HakubeError, InterruptedError } from "../errors.ts";
+import { ConnectionError, HakubeError, InterruptedError, LockError } from "../errors.ts";
 import type { RunEnd } from "./follow_run.ts";
 import type { NodeOutcome } from "./run_events.ts";
 
@@ -61,6 +61,9 @@ export function errorOutcome(soFar: RunSoFar, error: unknown): NodeOutcome {
   if (!(error instanceof HakubeError)) throw error;
   const { message, hints } = error;
   if (error instanceof InterruptedError) return skippedOutcome(soFar.node, message);
+  if (error instanceof LockError) {
+    return skippedOutcome(soFar.node, "not started: hakube has lost the cluster's lock");
+  }
   if (!(error instanceof ConnectionError)) return { ...soFar, state: "failed", message, hints };
   const state = error.failure === "lost" ? "disconnected" : "unreachable";
   return { ...soFar, state, message, hints };

@@ -43,6 +43,8 @@ export interface RunContext extends ReconnectOptions, Pick<ConnectOptions, "conn
   readonly files: Files;
   readonly userSecrets: UserSecrets;
   readonly secretGuard: SecretGuard;
+  /** Called just before each start, also when a run starts again after a reboot. It can refuse that. */
+  readonly beforeStart: (node: ConnectedNode) => Promise<void>;
   readonly logDirectory: string;
   readonly startedBy: string;
   /** Aborted: runs that have not started yet do not start. */
@@ -265,6 +267,7 @@ export class ResumableRun {
     const answer = await this.#context.upload(async () => {
       if (this.#context.stop.aborted) throw new InterruptedError("not started: you stopped it");
       const bytes = await bundle({ ...settings, runId });
+      await this.#context.beforeStart(connected);
       this.#requestedRunId = runId;
       return await session.start(runId, bytes, this.#context.startedBy);
     });

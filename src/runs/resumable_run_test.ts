@@ -103,6 +103,7 @@ async function createContext(events: ProgressEvent[]) {
     spec,
     assets,
     connect: () => Promise.reject(new Error("no run asks for a new login")),
+    beforeStart: () => Promise.resolve(),
     secretGuard: new SecretGuard(spec, { assets, credentials: new Map() }, new Map(), false),
     files: rendering.files,
     ports: { clock: new FixedClock(), random: new SeededRandom() },

@@ -68,6 +68,9 @@ export interface NodeScript extends Omit<NodeRun, "connected" | "settings"> {
   readonly addToEvent?: (event: ProgressEvent) => ProgressEvent;
 }
 
+/** Decides whether work may start. @param node on which a run starts; undefined for other work @throws to refuse */
+export type StartGuard = (node?: ConnectedNode) => Promise<void>;
+
 /** What all runs of one command share. */
 interface SharedState {
   readonly id: string;
@@ -76,6 +79,7 @@ interface SharedState {
   readonly failures: Map<string, ConnectionError>;
   readonly stopRuns: AbortController;
   count: number;
+  guard: StartGuard;
 }
 
 /**
@@ -96,8 +100,9 @@ export class ScriptRuns implements AsyncDisposable {
     const stopRuns = new AbortController();
     const nodes = new Map<string, ConnectedNode>();
     const { spec, assets, userSecrets, allowsOldSecrets = false } = options;
-    const context = {
+    const context: RunContext = {
       ...options,
+      beforeStart: (node) => runs.#shared.guard(node),
       secretGuard: new SecretGuard(spec, { assets, ...userSecrets }, nodes, allowsOldSecrets),
       files: options.ports.files,
       stopRuns: stopRuns.signal,
@@ -105,16 +110,27 @@ export class ScriptRuns implements AsyncDisposable {
       signing: semaphore(1),
       connecting: semaphore(options.concurrency),
     };
-    const runs = new ScriptRuns(options, {
+    const runs: ScriptRuns = new ScriptRuns(options, {
       id: runIdPrefix(options.ports),
       context,
       nodes,
       failures: new Map(),
       stopRuns,
       count: 0,
+      guard: () => Promise.resolve(),
     });
     await runs.connect([...options.spec.definition.masters, ...options.nodes]);
     return runs;
+  }
+
+  /** From here on, no run starts without the consent of this guard. */
+  guardWith(guard: StartGuard): void {
+    this.#shared.guard = guard;
+  }
+
+  /** Asks the guard before work that needs no run, such as an upload. */
+  assertMayStart(): Promise<void> {
+    return this.#shared.guard();
   }
 
   /** Connects to more nodes. */

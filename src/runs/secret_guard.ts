@@ -17,8 +17,6 @@ interface NodeRun {
 export class SecretGuard {
   /** The secrets of each run that has not failed, as parts of the history. */
   readonly sent = new Map<NodeRun, Parts>();
-  /** Learns that a run is about to start on a node. It can refuse that. */
-  beforeRun: (node: ConnectedNode) => Promise<void> = () => Promise.resolve();
   #history: History | undefined;
 
   /** @param allowsOld whether the user wants replaced secrets to become the current ones again */
@@ -56,7 +54,6 @@ export class SecretGuard {
     // A restore also works with old secrets, but that does not make them the current ones.
     const current = sent.filter((version) => !old.includes(version));
     this.sent.set(run, Object.fromEntries(current.map((one) => [partOf(one), one.digest])));
-    await this.beforeRun(connected);
   }
 
   get #masters(): ConnectedNode[] {

@@ -35,9 +35,24 @@ export class OneChange implements AsyncDisposable {
     readonly login: Login,
     readonly context: CommandContext,
   ) {
-    const { masters, startedBy, runs } = cluster;
-    this.#lock = new ChangeLock(masters, startedBy, runs.secretGuard.history);
+    this.#lock = new ChangeLock({
+      ...cluster,
+      history: cluster.runs.secretGuard.history,
+      clock: cluster.ports.clock,
+      reconnectSeconds: login.options.reconnectTimeout * 60,
+    });
     this.#needsLock = !login.options.dryRun && !login.operation.changesNothing;
+    if (!this.#needsLock) return;
+    cluster.runs.guardWith(async (connected) => {
+      await this.#lock.confirm();
+      // There can be thousands of workers, so their secrets wait for the next write.
+      if (connected?.node.role === "master") await this.#recordSecrets();
+    });
+  }
+
+  /** Why the command has started nothing more, if it has lost the lock. */
+  get lostLock(): HakubeError | undefined {
+    return this.#lock.lost;
   }
 
   /** @throws PreconditionError if another command is changing the cluster; AssetsError if the user's files are old */
@@ -50,7 +65,7 @@ export class OneChange implements AsyncDisposable {
     const plan = await planAndCheck(operation, this.cluster).catch((error: unknown) => {
       throw refusal && !operation.rescues && error instanceof HakubeError ? refusal : error;
     });
-    if (refusal && !operation.rescues && !isRescue(plan)) throw refusal;
+    if (refusal && !isRescue(plan)) throw refusal;
     return { plan, undone: await this.#check(plan) };
   }
 
@@ -61,22 +76,19 @@ export class OneChange implements AsyncDisposable {
 
   /** Makes sure that the plan is still valid. A rescue takes the lock from its holder. */
   async lock(plan: Plan): Promise<void> {
-    if (!this.#needsLock || this.#lock.isHeld) return;
+    if (!this.#needsLock) return;
+    if (this.#lock.isTaken || this.#lock.lost) return await this.#lock.confirm();
     const refusal = await this.#lock.take(this.#mayTakeOver && isRescue(plan));
-    if (refusal && !this.login.operation.rescues) throw refusal;
+    if (refusal) throw refusal;
   }
 
   /** Writes the change into the history, and later the secrets of its runs. */
   async record(plan: Plan): Promise<void> {
-    if (!this.#lock.isHeld) return;
+    if (!this.#needsLock) return;
+    await this.#lock.confirm();
     const { cluster } = this;
     const hasStages = plan.stages.length > 0;
     this.#recordSecrets = await recordChange(cluster, this.#change(plan), this.#lock, hasStages);
-    cluster.runs.secretGuard.beforeRun = async (connected) => {
-      await this.#lock.assertNotLost(connected);
-      // There can be thousands of workers, so their secrets wait for the next write.
-      if (connected.node.role === "master") await this.#recordSecrets();
-    };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -103,12 +103,12 @@ export async function runPlan(
   if (ports.prompter.interactive && !options.yes) change.releaseForQuestion();
   await approve(shown, options, context);
   await change.lock(plan);
-  if (plan.onlyRehearses) return await watch(plan, cluster, login, context);
+  if (plan.onlyRehearses) return await watch(plan, change, login, context);
   await render?.write();
   await context.secrets.seal();
   await plan.correctRecord?.();
   await change.record(plan);
-  return plan.stages.length === 0 ? code : await watch(plan, cluster, login, context);
+  return plan.stages.length === 0 ? code : await watch(plan, change, login, context);
 }
 
 /** Warns if hakube cannot be sure that the cluster exists. */
@@ -157,11 +157,11 @@ async function load(path: string, options: PlanOptions, context: CommandContext)
 /** Shows the progress of the stages, handles Ctrl-C, and prints the summary. @returns the exit code */
 async function watch(
   plan: CheckedPlan,
-  cluster: LiveCluster,
+  change: OneChange,
   { path, options, view, interrupts }: ClusterLogin,
   { terminal, ports }: CommandContext,
 ): Promise<number> {
-  const { stages } = plan;
+  const [{ stages }, { cluster }] = [plan, change];
   interrupts.listen(cluster.runs);
   const wasAsked = ports.prompter.interactive && !options.yes;
   const { outcomes, results, finished, error } = await carryOut(plan, cluster, view, !wasAsked)
@@ -178,8 +178,11 @@ async function watch(
     const definition = clusterArguments(path, options.assetsDir);
     terminal.err(safeLines(["", ...withDefinition(lines, definition)]));
   }
+  const code = exitCodeOfOutcomes(outcomes);
+  // Whatever else has gone wrong, the user must not just try again beside a colleague.
+  if (change.lostLock !== undefined && (error !== undefined || code !== 0)) throw change.lostLock;
   if (error !== undefined) throw error;
-  return exitCodeOfOutcomes(outcomes);
+  return code;
 }
 
 /** Warns about old releases, if the plan installs one. */
