@@ -8,9 +8,10 @@ export interface TeamMember {
   readonly recipient: string;
   readonly definition: string;
   shell(script: string): Promise<string>;
-  hakube(line: string): Promise<ProgramResult>;
-  /** Kills the last hakube of this person. */
-  kill(): Promise<unknown>;
+  /** @param more words that have spaces */
+  hakube(line: string, ...more: string[]): Promise<ProgramResult>;
+  /** Sends a signal to the last hakube of this person. */
+  kill(signal?: string): Promise<unknown>;
 }
 
 /** A person with a home directory, a clone, and an identity that is next to it. */
@@ -25,12 +26,15 @@ export async function teamMember(home: string): Promise<TeamMember> {
     recipient,
     definition: `${cwd}/cluster.yaml`,
     shell: (script: string) => outputOf(["sh", "-ec", script], { cwd }),
-    hakube: (line: string) =>
-      inNetwork([...notePid, ...env, ...hakubeCommand(), ...withYes(line.split(" "))], {
-        cwd,
-        seconds: 1200,
-      }),
-    kill: () => outputOf(["sh", "-c", 'kill -KILL "$(cat ../pid)"'], { cwd }),
+    hakube: (line, ...more) =>
+      inNetwork(
+        [...notePid, ...env, ...hakubeCommand(), ...withYes([...line.split(" "), ...more])],
+        {
+          cwd,
+          seconds: 1200,
+        },
+      ),
+    kill: (signal = "KILL") => outputOf(["sh", "-c", `kill -${signal} "$(cat ../pid)"`], { cwd }),
   };
 }
 

@@ -8,6 +8,7 @@ import { measureSeconds } from "./running_cluster.ts";
 import type { AddMetric } from "../../runner/lab_results.ts";
 import type { Scenario } from "./scenario.ts";
 import { readSecret } from "./stored_secrets.ts";
+import { suspendCommand } from "./suspended_command.ts";
 import { cloneOrigin, pushAll, type TeamMember, teamMember } from "./team_member.ts";
 
 /** Tests a cluster that two people share through Git. */
@@ -18,7 +19,7 @@ export const teamScenarios: readonly Scenario[] = [{
     "One person installs a master and pushes. A second one clones, and with only their own age identity and SSH key " +
     "adds a worker, replaces the encryption key and pushes. `apply` of the first one refuses before `git pull`, and " +
     "works afterwards. No commit has a plain key. Of two changes that start together, one exits with 7, and then with 4. " +
-    "A killed `apply` leaves no lock",
+    "A killed `apply` leaves no lock. A command that was suspended until its lock ended exits with 7",
   run: shareCluster,
 }];
 
@@ -77,6 +78,7 @@ async function shareCluster(addMetric: AddMetric): Promise<void> {
   const keys = (await first.shell("cat assets/pki/kubernetes/encryption.key*")).match(/\S{44}/g);
   assert.deepEqual(keys?.map((key) => history.includes(key)), [false, false]);
   await changeTogether([first, second]);
+  await suspendCommand(first, second);
 }
 
 /** Each person changes another setting of the kubelets, in the same second. */
