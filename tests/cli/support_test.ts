@@ -106,6 +106,63 @@ Deno.test("support hides each secret that a node prints, in each form", async ()
   assertLacks(archive, ["marker1", ...forms, ...longLines(keys)]);
 });
 
+Deno.test("support leaves out a password in a mount, in place of a path, and in a key", async () => {
+  const cluster = await SimulatedCluster.install();
+  const mount = { device: "//10.0.0.1/share", path: "/mnt/share", type: "cifs" };
+  const chart = { url: "https://charts.example/Tulip-1/a.tgz", sha256: "a".repeat(64) };
+  const changes = [
+    { host: { mounts: [{ ...mount, options: "ro,user=backup%Tulip-4711" }] } },
+    { mirrors: { etcdReleases: { url: "https://a.example", credentialsFile: "bob:Tulip-4711" } } },
+    { addons: [{ name: "shop", chart, secretFile: "Tulipgarden" }] },
+    { addons: [{ name: "shop", chart, values: { "password:Tulip-4711": null } }] },
+    { addons: [{ name: "shop", chart, values: { "password:Tulip-4711": null }, wait: "Tulip" }] },
+    { hooks: { postinstall: "./Tulip-4711" }, sshJumpHost: "ann:Tulip-4711@jump.example" },
+  ];
+  const before = await cluster.files.read(definitionPath) ?? assert.fail();
+  for (const change of changes) {
+    const definition = { ...JSON.parse(new TextDecoder().decode(before)), ...change };
+    cluster.files.edit(definitionPath, JSON.stringify(definition));
+    const archive = await archiveOf(cluster);
+    assertLacks(archive, ["Tulip"]);
+    assert.equal(JSON.parse(archive.get("definition.json") ?? "").clusterName, "lab");
+  }
+});
+
+Deno.test("support leaves out what the record and status repeat of the settings", async () => {
+  const settings = (word: string, maxPods: number): object => ({
+    kubeadm: {
+      kubeletConfiguration: { maxPods },
+      clusterConfiguration: {
+        apiServer: {
+          extraArgs: [{ name: "oidc-client-id", value: word }],
+          extraEnvs: [{ name: `A_${word}`, value: "4711" }],
+        },
+      },
+    },
+  });
+  const cluster = await SimulatedCluster.install(undefined, settings("tulipold", 50));
+  await cluster.edit(settings("tulipnew", 60));
+  const archive = await archiveOf(cluster);
+  assertLacks(archive, ["tulip", '"4711"', " 4711"]);
+  assert.match(archive.get("record.json") ?? "", /"maxPods": 50/);
+  assert.match(archive.get("status.txt") ?? "", /kubelet\.maxPods .*has 50 instead of 60/);
+  assert.match(archive.get("status.json") ?? "", /apiServer\.extraArgs\.oidc-client-id .*left out/);
+});
+
+Deno.test("support leaves out the variables of a container that does not start", async () => {
+  const cluster = await SimulatedCluster.install();
+  const line = "2027-01-09T10:00:00.123456+00:00 w0 kubelet[812]: E0109 10:00:00.123401     812 " +
+    'kuberuntime_manager.go:1358] "Unhandled Error" err="container &Container{Name:main,Image:registry.k8s.io/missing:1,' +
+    "Command:[],Args:[-p Tulip-0],WorkingDir:,Ports:[]ContainerPort{},Env:[]EnvVar{" +
+    "EnvVar{Name:DB_DSN,Value:shop:Tulip-1@tcp(db:3306)/shop,ValueFrom:nil,}," +
+    "EnvVar{Name:ADMIN_PASSWORD,Value:red Tulip-3,ValueFrom:nil,},},RestartPolicy:nil,} " +
+    'start failed in pod shop_default(5f0c1e2a): ErrImagePull: not found" logger="UnhandledError"\n';
+  cluster.log = () => line;
+  const archive = await archiveOf(cluster, "w0");
+  assertLacks(archive, ["Tulip"]);
+  assert.match(archive.get("nodes/w0/kubelet.log") ?? "", /missing:1,.*shop_default.*ErrImagePull/);
+});
+
 Deno.test("support hides the keys of assets that it cannot decrypt", async () => {
   const { recipient } = await agePair();
   const cluster = await SimulatedCluster.install(undefined, { recipients: [recipient] });
@@ -126,7 +183,7 @@ Deno.test("support leaves out the logs of nodes if it cannot read a secret file"
   const archive = await archiveOf(cluster, "w0");
   const ofNodes = [...archive.keys()].filter((path) => path.startsWith("nodes/"));
   assert.deepEqual(ofNodes, ["nodes/w0/machine.txt"]);
-  assert.match(archive.get("README.txt") ?? "", /cannot hide the secrets in \.\/lost\.login/);
+  assert.match(archive.get("README.txt") ?? "", /cannot read some files of credentialsFile/);
   const allowed = await archiveOf(cluster, "w0", "--allow-unmasked");
   assert.ok(allowed.has("nodes/w0/kubelet.log"));
   assert.match(allowed.get("README.txt") ?? "", /may show secrets/);
@@ -161,8 +218,8 @@ Deno.test("support says what it lacks, whatever is broken", async () => {
   await cluster.define({ proxy: { http: "http://ann:marker1@proxy" }, valeus: { a: "marker1" } });
   const archive = await archiveOf(cluster);
   assert.deepEqual([...archive.keys()], ["definition.json", "errors.json", "README.txt"]);
-  assert.match(archive.get("errors.json") ?? "", /valeus/);
-  assertLacks(archive, ["marker1"]);
+  assert.match(archive.get("errors.json") ?? "", /"unknown-key"[^}]*"path": "\/\[key \d+\]"/);
+  assertLacks(archive, ["marker1", "valeus"]);
 });
 
 Deno.test("support limits what a node sends, and removes its control characters", async () => {

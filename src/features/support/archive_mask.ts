@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import { SecretMask } from "../../runs/secret_mask.ts";
 import { cleanLine } from "../../safe_text.ts";
+import { withoutContainers } from "./container_entries.ts";
 import { hideShapes } from "./secret_shapes.ts";
 
 /** A shorter one would match ordinary text too often. */
@@ -30,6 +31,6 @@ export class ArchiveMask {
   /** Also removes control characters, which could split a secret, or give orders to the reader's terminal. */
   hide(text: string): string {
     const clean = text.split("\n").map(cleanLine).join("\n");
-    return hideShapes(this.#known.hide(clean));
+    return hideShapes(this.#known.hide(withoutContainers(clean)));
   }
 }

@@ -7,13 +7,16 @@ import type { Files } from "../../ports.ts";
 import type { UserSecrets } from "../../runs/bundle.ts";
 import { userSecretTexts } from "../../runs/secret_mask.ts";
 import { ArchiveMask } from "./archive_mask.ts";
+import { LeftOutValues } from "./left_out.ts";
 import { assignedSecrets } from "./secret_shapes.ts";
 
 /** In bytes. Keys are much smaller. */
 const maxKeySize = 64 * 1024;
 
-/** Collects the secrets that this computer has. The fields are private, so that nothing prints them. */
+/** Collects the secrets that this computer has. Private fields hold them, so that nothing prints them. */
 export class KnownSecrets {
+  /** What the definition and the record have lost. Some of it may be secret. */
+  readonly leftOut = new LeftOutValues();
   readonly #files: string[] = [];
   readonly #passwords = new Set<string>();
 
@@ -49,6 +52,6 @@ export class KnownSecrets {
   }
 
   createMask(): ArchiveMask {
-    return new ArchiveMask(this.#files, [...this.#passwords]);
+    return new ArchiveMask(this.#files, [...this.#passwords, ...this.leftOut.texts]);
   }
 }

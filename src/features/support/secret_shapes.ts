@@ -1,7 +1,7 @@
 /** Recognizes secrets without knowing them. A node chooses the text, so no pattern may search far and then fail. */
 
 /** What stands in the place of a secret. */
-export const hidden = "[secret]";
+const hidden = "[secret]";
 
 const secretWord = "pass(?:word|wd|phrase)?|pwd|secret|token|credentials?|auth|authorization|" +
   "cookie|signature|sig|(?:api|access|private|secret|certificate|encryption|license)[_-]?key|_key|key-data";
@@ -19,7 +19,7 @@ const value = String.raw`(?<quote>\\{0,7}["'])(?<quoted>.*?)(?:(?<!\\)\k<quote>|
 
 /** Each has the group `before`, and then a value. */
 const assignments: readonly RegExp[] = [
-  // The variables of a container, in JSON, in YAML and as Go prints them
+  // A pair of name and value in YAML or JSON, as Helm and kubectl quote it from a manifest
   String.raw`${secretName}\\{0,7}["']?,?\s{0,40}\\{0,7}["']?value\\{0,7}["']?: ?`,
   String.raw`${secretName}\\{0,7}["']?[ \t]{0,9}[=:][ \t]{0,9}(?:(?:Bearer|Basic) )?`,
   String.raw`(?:--[\w-]{0,30}?${secretName}|--user|\bBearer) `,

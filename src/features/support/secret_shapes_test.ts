@@ -17,7 +17,6 @@ Deno.test("hideShapes() hides secrets that hakube does not know", () => {
     ['secret: "not closed\nnext', 'secret: "[secret]"\nnext'],
     ["GET /a?X-Amz-Signature=0a1b", "GET /a?X-Amz-Signature=[secret]"],
     ["a\n-----BEGIN EC PRIVATE KEY-----\nab\n-----END EC PRIVATE KEY-----\nb", "a\n[secret]\nb"],
-    ["EnvVar{Name:DB_PASSWORD,Value:hunter2,} x", "EnvVar{Name:DB_PASSWORD,Value:[secret] x"],
     ['{"name":"DB_PASS","value":"a b"}', '{"name":"DB_PASS","value":"[secret]"}'],
     ["- name: TOKEN\n  value: abc\n", "- name: TOKEN\n  value: [secret]\n"],
     ["AGE-SECRET-KEY-1ABC", "[secret]"],

@@ -1,6 +1,7 @@
 /**
  * This folder collects the evidence for a bug report into one file. Whatever cannot be read is noted and skipped, because
- * people need the file when things are broken. All text passes one mask on its way into the file.
+ * people need the file when things are broken. Documents give only what is known to be harmless. Logs are free text,
+ * so all text also passes one mask on its way into the file.
  */
 
 import { Buffer } from "node:buffer";
@@ -127,8 +128,11 @@ function readme(
   return [
     ...heading,
     "",
-    "hakube has replaced secrets, and all that looks like one, with [secret]. Names and addresses of machines remain.",
-    "The archive never has keys, kubeconfigs, snapshots, hooks and their output, the audit log or logs of applications.",
+    "Of the definition, the archive has only values of harmless types, such as numbers, versions, names and addresses.",
+    "Other values are [left out], and so are the commands, arguments and variables of containers in logs.",
+    "Keys that hakube does not know are numbered, as in [key 1].",
+    "Logs are free text. In them, [secret] stands for a secret that hakube knows, or for a text that looks like one.",
+    "hakube has not collected keys, kubeconfigs, snapshots, hooks and their output, the audit log or logs of applications.",
     "Everything below nodes/ is what that node has said.",
     "",
     "Contents:",

@@ -28,9 +28,11 @@ export async function statusReport(
   path: string,
   options: ReadOptions,
   context: CommandContext,
-): Promise<{ readonly status: ClusterStatus; readonly text: string }> {
+): Promise<
+  { readonly status: ClusterStatus; readonly describe: (status: ClusterStatus) => string }
+> {
   const { readStatus } = await import("./run_status.ts");
   const { statusText } = await import("./status_view.ts");
   const status = await readStatus(access, path, options, context);
-  return { status, text: `${statusText(status)}` };
+  return { status, describe: (shown) => `${statusText(shown)}` };
 }

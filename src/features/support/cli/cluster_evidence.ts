@@ -9,6 +9,7 @@ import type { ClusterSpec } from "../../../spec/spec.ts";
 import { listNames } from "../../../text.ts";
 import { readUsableSecrets } from "../../../workspace/secrets/user_secrets.ts";
 import { addNodeEvidence, maxLogBytes } from "../node_evidence.ts";
+import { publicStatus } from "../public_status.ts";
 import { hookSteps } from "../run_logs.ts";
 import type { Collection } from "./collection.ts";
 import { addLocalLog } from "./local_evidence.ts";
@@ -53,14 +54,15 @@ export async function addClusterEvidence(
 /** The keys of the assets have a shape that the mask knows. The password of a user has none. */
 function mayReadLogs({ unusable = [] }: UserSecrets, { options, archive }: Collection): boolean {
   if (unusable.length === 0) return true;
-  const files = listNames(unusable.map(({ reference }) => reference), 3);
+  // A reference that names no file may be the secret itself.
+  const files = `some files of ${listNames([...new Set(unusable.map(({ key }) => key))], 3)}`;
   if (options.allowUnmasked) {
     archive.addGap("the mask", `the logs may show secrets, because hakube cannot read ${files}`);
     return true;
   }
   archive.addGap(
     "the logs of all nodes",
-    `hakube cannot hide the secrets in ${files}, which it cannot read; ` +
+    `hakube cannot read ${files}, so it cannot hide their secrets; ` +
       "get or decrypt these files, or add --allow-unmasked and check the logs yourself",
   );
   return false;
@@ -71,9 +73,10 @@ async function addStatus(
   { path, options, context, archive, statusReport }: Collection,
 ): Promise<void> {
   // As with --json, empty machines give a report and no error.
-  const { status, text } = await statusReport(access, path, { ...options, json: true }, context);
+  const report = await statusReport(access, path, { ...options, json: true }, context);
+  const status = publicStatus(report.status);
   archive.add({ path: "status.json", about: "hakube status --json", content: status });
-  archive.add({ path: "status.txt", about: "hakube status", content: text });
+  archive.add({ path: "status.txt", about: "hakube status", content: report.describe(status) });
 }
 
 async function addPreflight(

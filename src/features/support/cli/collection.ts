@@ -1,5 +1,6 @@
 import type { CommandContext } from "../../../cli/cli_context.ts";
 import type { ReachedNodes, ReadOptions } from "../../../cli/session/reach_nodes.ts";
+import type { ClusterStatus } from "../../../cluster/cluster_status.ts";
 import type { KnownSecrets } from "../known_secrets.ts";
 import type { SupportArchive } from "../support_archive.ts";
 
@@ -17,7 +18,9 @@ export type StatusReport = (
   path: string,
   options: ReadOptions,
   context: CommandContext,
-) => Promise<{ readonly status: object; readonly text: string }>;
+) => Promise<
+  { readonly status: ClusterStatus; readonly describe: (status: ClusterStatus) => string }
+>;
 
 /** What all code shares that collects evidence. */
 export interface Collection {

@@ -8,7 +8,8 @@ import { isObject } from "../../../json.ts";
 import { assetPaths, type ClusterSpec } from "../../../spec/spec.ts";
 import { type DefinitionText, readDefinitionText } from "../../../workspace/load_definition.ts";
 import { needs } from "../../../workspace/needs.ts";
-import { onlyKeys, withoutPrivateValues } from "../private_values.ts";
+import { publicDefinition, publicPointer } from "../public_definition.ts";
+import { publicRecord } from "../public_record.ts";
 import { hookSteps, readLocalLog, withoutHookOutput } from "../run_logs.ts";
 import type { Collection } from "./collection.ts";
 
@@ -22,24 +23,23 @@ export async function addDefinition(collection: Collection): Promise<ClusterSpec
   const text = await readDefinitionText(path, ports.files, readInput);
   // The text itself stays out, because a comment can have anything.
   const { value } = parseDefinition(text.text, text.file);
-  const spec = await archive.attempt("all nodes", () => openDefinition(text, collection));
+  const spec = await archive.attempt("all nodes", () => openDefinition(text, value, collection));
   if (!isObject(value)) archive.addGap("definition.json", "hakube cannot parse it");
-  else if (spec !== undefined) addDocument("definition.json", "the definition", value, collection);
   else {
-    // Below a misspelled key, hakube cannot tell which values are secret.
-    secrets.addPasswords(withoutPrivateValues(value).secrets);
-    const about = "the keys of the definition, which is not valid";
-    archive.add({ path: "definition.json", about, content: onlyKeys(value) });
+    const content = publicDefinition(value, secrets.leftOut) as object;
+    archive.add({ path: "definition.json", about: "the definition", content });
   }
   if (spec === undefined) return undefined;
   secrets.addNamedFiles(spec.definition);
-  const about = "the definition with all defaults";
-  addDocument("defaults.json", about, writtenDefinition(spec.definition), collection);
+  const content = publicDefinition(writtenDefinition(spec.definition), secrets.leftOut) as object;
+  archive.add({ path: "defaults.json", about: "the definition with all defaults", content });
   return spec;
 }
 
+/** @param value the parsed text */
 async function openDefinition(
   text: DefinitionText,
+  value: unknown,
   { path, options, context, archive }: Collection,
 ): Promise<ClusterSpec> {
   // This command changes nothing, so it has no reason to refuse two masters.
@@ -48,11 +48,10 @@ async function openDefinition(
     return (await openFiles(path, flags, context)).spec;
   } catch (error) {
     if (error instanceof DefinitionError) {
-      // A message quotes the start of a wrong value, and no mask recognizes a part of a secret.
-      const content = error.problems.map(({ message, hint: _, ...place }) => ({
-        ...place,
-        message: message.replace(/".*"/s, '"…"'),
-      }));
+      // Messages and hints quote keys and values.
+      const content = error.problems.map(({ severity, rule, line, column, path }) => (
+        { severity, rule, line, column, path: publicPointer(value, path) }
+      ));
       archive.add({ path: "errors.json", about: "the errors in the definition", content });
     }
     if (!(error instanceof AssetsError)) throw error;
@@ -61,20 +60,14 @@ async function openDefinition(
   }
 }
 
-function addDocument(path: string, about: string, value: object, collection: Collection): void {
-  const { document, secrets } = withoutPrivateValues(value);
-  collection.secrets.addPasswords(secrets);
-  collection.archive.add({ path, about, content: document });
-}
-
 /** Adds what the assets have recorded about the cluster, if there is one. */
-export async function addRecord(collection: Collection): Promise<void> {
-  const { options, context, archive } = collection;
+export async function addRecord({ options, context, archive, secrets }: Collection): Promise<void> {
   const bytes = await context.ports.files.read(join(options.assetsDir, assetPaths.cluster));
   if (bytes === undefined) return;
   const record = parseJson(bytes);
   if (!isObject(record)) return archive.addGap("record.json", `${assetPaths.cluster} is damaged`);
-  addDocument("record.json", "what the assets have recorded about the cluster", record, collection);
+  const about = "what the assets have recorded about the cluster";
+  archive.add({ path: "record.json", about, content: publicRecord(record, secrets.leftOut) });
 }
 
 /** Adds a node's log from this computer. It is all there is if the node is off, and it was masked when it was written. */

@@ -108,7 +108,7 @@ function printSummary(
     ...nodes.size === 0 ? [] : [`  nodes/: ${listNames([...nodes], 10)}`],
     ...missing.length === 0 ? [] : ["missing:"],
     ...limitLines(missing.map(({ what, reason }) => `${what}: ${reason}`)),
-    "Secrets are removed, but names and addresses are not. To read it before you share it:",
+    "It has names and addresses, and a log can have a secret that hakube does not know. Read it first:",
     `  tar -xzOf ${quoteForShell(output)} | less`,
   ]));
 }

@@ -15,10 +15,11 @@ export function addSupportCommand(
   statusReport: StatusReport,
 ): void {
   withLoginOptions(clusterCommand(program, "support", needs.monitor))
-    .summary("write an archive without secrets for a bug report")
+    .summary("write an archive for a bug report")
     .description(
       "Write one file for a bug report: the definition, status, preflight, the logs of hakube's runs, and the " +
-        "journals of etcd, containerd and the kubelet. hakube removes secrets, and changes nothing on the nodes.\n\n" +
+        "journals of etcd, containerd and the kubelet. It leaves out free text and paths of the definition, and the commands and " +
+        "variables of containers. It hides the secrets that it knows, and changes nothing on the nodes.\n\n" +
         "It also works before an installation, and while the cluster is down. The archive says what is missing, " +
         "and the exit code is 0 whenever it was written.",
     )

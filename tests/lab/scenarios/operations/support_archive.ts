@@ -65,7 +65,7 @@ const expected: Readonly<Record<string, RegExp>> = {
   "nodes/m0/etcd.log": /etcd\[\d+\]/,
   "nodes/m0/kube-apiserver.log": /stderr F /,
   "nodes/w0/containerd.log": /containerd\[\d+\]/,
-  "nodes/w0/kubelet.log": /kubelet\[\d+\]/,
+  "nodes/w0/kubelet.log": /kubelet\[\d+\].*\[left out\].*executable file not found/,
   "nodes/w0/runs.log": /preinstall\n\[left out: /,
   "logs/m1.log": /preinstall\n\[left out: /,
   "preflight.json": /"nodes": 4/,
@@ -74,6 +74,7 @@ const expected: Readonly<Record<string, RegExp>> = {
 /** @returns texts that must not be in an archive */
 async function leakSecrets(admin: Administrator, person: TeamMember): Promise<string[]> {
   await createSecrets(admin);
+  await failToStartPod(admin);
   const onMaster = (script: string) => expectSuccess(onMachine("m0", "bash", "-ec", script));
   const keys = await onMaster(`cat ${keyFiles}`) + "\n" + await person.shell(
     "find assets/pki -name '*.key' -o -name '*-key.pem' -o -name '*_ed25519' | xargs cat",
@@ -95,7 +96,28 @@ async function leakSecrets(admin: Administrator, person: TeamMember): Promise<st
     systemd-run --quiet --wait --unit=hakube-leak bash -c 'cat /run/leak; sleep 2'`);
   const lines = keys.split("\n").filter((line) => /^[^-]{40}/.test(line));
   assert.ok(lines.length > 20);
-  return [...lines, ...encoded, ...values, printedByHook];
+  return [...lines, ...encoded, ...values, printedByHook, podPassword];
+}
+
+/** No mask would take it for a secret either. */
+const podPassword = "given-to-pod";
+
+/** The container cannot start, so containerd and the kubelet write its command into their journals. */
+async function failToStartPod(admin: Administrator): Promise<void> {
+  const image = await expectSuccess(admin.kubectl(
+    ...["get", "deployment", "coredns", "--namespace=kube-system"],
+    "--output=jsonpath={.spec.template.spec.containers[0].image}",
+  ));
+  await expectSuccess(admin.kubectl(
+    ...["run", "shop", `--image=${image.trim()}`, '--overrides={"spec":{"nodeName":"w0"}}'],
+    ...["--restart=Never", `--env=DSN=${podPassword}`, "--command", "--", podPassword],
+  ));
+  await until(60, "the command of the pod in a journal", async () => {
+    const search = `journalctl --unit=kubelet | grep --count ${podPassword}`;
+    const { code, stdout } = await onMachine("w0", "bash", "-c", search);
+    return code === 0 ? undefined : stdout;
+  });
+  await expectSuccess(admin.kubectl("delete", "pod", "shop"));
 }
 
 async function readArchive(file: string): Promise<Map<string, string>> {
