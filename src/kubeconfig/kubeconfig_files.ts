@@ -39,8 +39,8 @@ export interface MergeResult {
   readonly path: string;
   /** A copy of the file as it was, unless it was empty. */
   readonly backup: string | undefined;
-  /** Whether its mode lets other users read the new key. */
-  readonly isShared: boolean;
+  /** Whether other users could read it, before hakube changed its mode to 600. */
+  readonly wasShared: boolean;
 }
 
 /**
@@ -68,8 +68,10 @@ export async function mergeIntoFile(
     const bytes = encodeLike(target.bytes, mergeKubeconfig([target, ...others], added, force));
     const backup = target.bytes.length === 0 ? undefined : `${path}.hakube-backup`;
     if (backup !== undefined) await files.writeAtomically(backup, target.bytes, 0o600);
+    const wasShared = (target.mode & 0o044) !== 0;
+    if (wasShared) await files.setMode(await files.realPath(path) ?? path, 0o600);
     await files.rewrite(path, bytes, 0o600);
-    return { path, backup, isShared: (target.mode & 0o044) !== 0 };
+    return { path, backup, wasShared };
   } finally {
     await files.remove(lock);
   }

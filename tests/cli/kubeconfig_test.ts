@@ -258,16 +258,18 @@ Deno.test("kubeconfig --merge refuses a file that another program is changing", 
   assert.deepEqual([files.text(home), files.text(`${home}.lock`)], [other, ""]);
 });
 
-Deno.test("kubeconfig --merge keeps a private copy and the mode, and warns about an open file", async () => {
+Deno.test("kubeconfig --merge keeps a private copy, and hides the file from other users", async () => {
   const files = await renderedSite();
   files.edit(home, other);
   const { stderr } = await runInProcess(merge, { files });
   const backup = `${home}.hakube-backup`;
-  assert.ok(stderr.includes(`  copy of the old file: ${backup}\nwarning: other users`), stderr);
+  assert.ok(
+    stderr.includes(`  copy of the old file: ${backup}\n  changed its mode to 600`),
+    stderr,
+  );
   assert.equal(files.text(backup), other);
-  assert.deepEqual([files.files.get(home)?.mode, files.files.get(backup)?.mode], [0o644, 0o600]);
-  await files.setMode(home, 0o600);
-  assert.doesNotMatch((await runInProcess(merge, { files })).stderr, /warning/);
+  assert.deepEqual([files.files.get(home)?.mode, files.files.get(backup)?.mode], [0o600, 0o600]);
+  assert.doesNotMatch((await runInProcess(merge, { files })).stderr, /its mode/);
 });
 
 Deno.test("kubeconfig --merge looks for the name in every file of KUBECONFIG", async () => {

@@ -153,7 +153,7 @@ async function saveKubeconfig(
   const name = document["current-context"];
   const { server } = document.clusters[0].cluster;
   const expires = kubeconfig.expires.toISOString();
-  const { backup, isShared } = merged ?? {};
+  const { backup, wasShared } = merged ?? {};
   if (json) {
     const written = { path, context: name, server, expires, backup };
     printDocument<typeof kubeconfigWrittenDocument>(terminal, {
@@ -166,9 +166,7 @@ async function saveKubeconfig(
       merge ? `switched to context "${name}" in ${path}` : `wrote ${path}`,
       `  server ${server}, valid until ${expires.slice(0, 16).replace("T", " ")} UTC`,
       ...(backup === undefined ? [] : [`  copy of the old file: ${backup}`]),
-      ...(isShared
-        ? [`warning: other users may read your key; run: chmod 600 ${quoteForShell(path)}`]
-        : []),
+      ...linesIf([wasShared === true, "  changed its mode to 600, because it now has your key"]),
       // Another group may not be allowed to list nodes, but everyone may ask who they are.
       `Next: kubectl${option} ${hasGroup ? "auth whoami" : "get nodes"}`,
     ]));
