@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
 import { parse } from "yaml";
 import { sha256 } from "../../src/assets/digest.ts";
 import { chartSources } from "../support/fakes/chart_sources.ts";
@@ -211,8 +212,8 @@ Deno.test("a definition cannot send a login from outside its directory without a
   assert.equal((await run("addons pin --allow-outside-files")).code, 0);
 });
 
-Deno.test("addons pin names a file that was replaced, but not a new version", async () => {
-  const { run, http, text } = await site();
+Deno.test("addons pin takes a new version, but a replaced file only by name, and if it is listed", async () => {
+  const { run, http, text, sums } = await site();
   for (const name of ["kept", "updated"]) {
     await run(`addons add ${name} --chart ${repository}/shop --version v1.9.0`);
   }
@@ -220,8 +221,14 @@ Deno.test("addons pin names a file that was replaced, but not a new version", as
   http.files.edit("/site/cluster.yaml", (await text()).replace(/(updated[^]*)v1\.9/, "$1v1.10"));
   const { files } = http.sources;
   files.set("/charts/files/v1.9.0.tgz", files.get("/charts/files/v1.10.0.tgz") ?? "");
-  assert.deepEqual(
-    (await run("addons pin --quiet")).stderr.match(/\w+(?= has another checksum)/g),
-    ["kept"],
-  );
+  const edited = await text();
+  const unlisted = await run("addons pin kept");
+  assert.match(unlisted.stderr, /the repository lists the checksum \w+ for kept, but its archive/);
+  const index = new TextDecoder().decode(Buffer.from(files.get("/charts/index.yaml") ?? ""));
+  files.set("/charts/index.yaml", index.replace(sums["v1.9.0"] ?? "", sums["v1.10.0"] ?? ""));
+  const unnamed = await run("addons pin --quiet");
+  assert.match(unnamed.stderr, /^error: kept has another checksum[^]*addons pin .*kept\n/);
+  assert.deepEqual([unlisted.code, unnamed.code, await text()], [7, 7, edited]);
+  assert.equal((await run("addons pin kept")).code, 0);
+  assert.match((await run("addons pin")).stderr, /^updated: changed sha256/);
 });

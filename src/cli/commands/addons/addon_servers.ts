@@ -119,9 +119,12 @@ export async function currentChecksum(
   }
   if (isDeprecated) warn(edited.context.terminal, deprecationNotice(addon.name));
   if (listedSha256 !== sha256) {
-    warn(
-      edited.context.terminal,
-      `the repository lists ${listedSha256} for ${addon.name}, but its archive has ${sha256}; ask the publisher why`,
+    throw new PreconditionError(
+      `the repository lists the checksum ${listedSha256} for ${addon.name}, but its archive has ${sha256}`,
+      [
+        "someone may have replaced the archive; ask the publisher why",
+        `if you trust it, write the add-on into the definition yourself, with sha256: ${sha256}`,
+      ],
     );
   }
   return sha256;

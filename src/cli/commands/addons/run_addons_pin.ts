@@ -1,11 +1,12 @@
 import * as z from "zod";
 import { noChecksum } from "../../../definition/addons/unpinned.ts";
 import type { NewValue } from "../../../definition/edit/edit_definition.ts";
+import { PreconditionError } from "../../../errors.ts";
 import { jsonDocument } from "../../../json_document.ts";
 import { clusterSpec } from "../../../spec/cluster_spec.ts";
 import type { CommandContext } from "../../cli_context.ts";
 import type { ClusterFlags } from "../../options.ts";
-import { printDocument, warn } from "../../output/terminal.ts";
+import { printDocument } from "../../output/terminal.ts";
 import { confirmLogins, currentChecksum } from "./addon_servers.ts";
 import { EditedDefinition, selectAddons, textField } from "../../session/edited_definition.ts";
 import { readManifest } from "../../../assets/manifest.ts";
@@ -43,7 +44,7 @@ export async function runAddonsPin(
     const { name, kind, source } = addon;
     const sha256 = await currentChecksum(definition, addon, edited);
     if (sha256 === undefined || !("sha256" in source) || sha256 === source.sha256) continue;
-    await warnIfReplaced(definition, addon, edited);
+    if (names.length === 0) await assertNotReplaced(definition, addon, edited);
     pinned.push({ name, sha256, ...source.sha256 !== noChecksum && { previous: source.sha256 } });
     values.push({
       path: ["addons", definition.addons.indexOf(addon), kind, "sha256"],
@@ -59,8 +60,8 @@ export async function runAddonsPin(
   });
 }
 
-/** A new checksum is expected after a new version. Otherwise it must not pass unnoticed among the others. */
-async function warnIfReplaced(
+/** A new checksum is expected after a new version. Otherwise the user has to name the add-on. @throws PreconditionError */
+async function assertNotReplaced(
   definition: ClusterDefinition,
   addon: Addon,
   { options, context }: EditedDefinition,
@@ -71,10 +72,12 @@ async function warnIfReplaced(
   const settings = new TextDecoder().decode(rendered.get(addonFileNames.settings));
   // With a pack, the spec has other URLs than the definition.
   if (!hasSameDownload(settings, clusterSpec(definition).definition, addon)) return;
-  warn(
-    context.terminal,
-    `${addon.name} has another checksum, but the same version and URL as in the last render; ` +
-      "unless you have changed these before that render, someone has replaced the file: find out why before you apply",
+  throw new PreconditionError(
+    `${addon.name} has another checksum, but the same version and URL as in the last render`,
+    [
+      "unless you have changed these before that render, someone has replaced the file; find out why",
+      `to accept the new file: hakube addons pin DEFINITION ${addon.name}`,
+    ],
   );
 }
 

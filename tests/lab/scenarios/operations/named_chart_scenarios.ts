@@ -99,7 +99,7 @@ async function update(admin: Administrator, servers: ChartServers): Promise<void
     text.replaceAll(/(version: "?)1\.0\.0/g, "$11.1.0"),
   );
   await expectWrongChecksum(admin, "1.0.0 first");
-  await admin.succeed("addons", "pin");
+  await admin.succeed("addons", "pin", "classic", "oci");
   await expectApplied(admin, "1.1.0 first");
   const search = ["grep", "--recursive", "--files-with-matches", chartPassword];
   const found = await onMachine("m0", ...search, "/var/log", "/var/lib/hakube", "/etc/hakube");
