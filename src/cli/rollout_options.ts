@@ -34,6 +34,7 @@ export function withPace<Args extends unknown[], Options extends OptionValues>(
       1,
     )
     .addOption(drainTimeoutOption())
+    .addOption(overrideBudgetsOption())
     .option("--pause", "after each drained node, ask before the next one")
     .option("--skip-check", "do not wait for the definition's applicationCheck");
   return command as unknown as Command<Args, Options & PaceFlags, GlobalOptions>;
@@ -73,6 +74,22 @@ function parseWorkerLimit(text: string): WorkerLimit {
   if (!text.endsWith("%")) return parseCount(text);
   if (/^([1-9]\d?|100)%$/.test(text)) return { percent: Number.parseInt(text) };
   throw new InvalidArgumentError("Use a whole percentage from 1% to 100%.");
+}
+
+/** `--override-budgets` */
+export function overrideBudgetsOption(): Option<"--override-budgets"> {
+  return new Option(
+    "--override-budgets",
+    "delete pods despite the PodDisruptionBudgets that the plan says it cannot keep",
+  );
+}
+
+/** `--allow-removed-apis` */
+export function allowRemovedApisOption(): Option<"--allow-removed-apis"> {
+  return new Option(
+    "--allow-removed-apis",
+    "upgrade even if the new Kubernetes removes an API that is in use",
+  );
 }
 
 /** `--rehearse` */

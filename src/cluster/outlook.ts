@@ -1,4 +1,4 @@
-/** Finds what would stop working with another version of Kubernetes. It is a forecast, so no work depends on it. */
+/** Finds what would stop working with another version of Kubernetes. */
 import * as z from "zod";
 import { removedApis } from "../catalog/removed_apis.ts";
 import { rangeWithout } from "../definition/addons/check_chart.ts";

@@ -8,6 +8,8 @@ import { factsOfRules, findBlocking, refusalOf } from "../cluster/rules/rules.ts
 import { HakubeError } from "../errors.ts";
 import { describeFinding } from "../finding.ts";
 import type { PreflightReport } from "../preflight/preflight_report.ts";
+import { assertPodsKnowCA } from "./check_old_ca_pods.ts";
+import { withDrainForecast } from "./drain_forecast.ts";
 import { findStillBlocking, foreseeWork } from "./foreseen_work.ts";
 import { stepAfterRefusal, stepHints } from "./next_step/refusal_step.ts";
 import { type Operation, type Plan, workOf } from "./plan.ts";
@@ -34,7 +36,8 @@ export async function planAndCheck(
     cluster.spec.definition.masters,
     () => assertPlanIsAllowed(plan, cluster),
   );
-  const checked = await checkRoomForPods(plan, cluster);
+  await assertPodsKnowCA(plan, cluster);
+  const checked = await withDrainForecast(await checkRoomForPods(plan, cluster), cluster);
   const preflight = await plan.checkMachines?.() ?? undefined;
   return { ...checked, preflight, failedLogins: findFailedLogins(plan, cluster) };
 }

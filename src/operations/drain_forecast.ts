@@ -1,10 +1,18 @@
 import * as z from "zod";
-import { type DrainRisk, drainRiskSchema, findDrainRisks } from "../cluster/drains/drain_risks.ts";
+import {
+  type DrainRisk,
+  drainRiskSchema,
+  exceededBudgets,
+  findDrainRisks,
+  overriddenBudgets,
+} from "../cluster/drains/drain_risks.ts";
 import { nodesForPods } from "../cluster/drains/nodes_for_pods.ts";
 import { queryWorkloads } from "../cluster/drains/query_workloads.ts";
 import type { LiveCluster } from "../cluster/live_cluster.ts";
+import { readAgainHint } from "../cluster/required_facts.ts";
 import { linesIf } from "../text.ts";
-import type { Plan } from "./plan.ts";
+import type { Plan, Stage } from "./plan.ts";
+import type { Risk } from "./risk.ts";
 import { procedureOf } from "./stage_runs.ts";
 
 /** The field that {@link withDrainForecast} adds to a plan. */
@@ -16,44 +24,103 @@ export const drainForecastFields = {
 };
 
 /**
- * Adds to a plan what the drains of its stages would break. It refuses nothing, because pods come and go.
- * @param force whether pods that cannot be evicted are deleted
+ * Adds to a plan what the drains of its stages would break. Budgets that the plan cannot keep become a risk, and the
+ * scripts may override only these.
  */
-export async function withDrainForecast(
-  cluster: LiveCluster,
-  plan: Plan,
-  force = false,
-): Promise<Plan> {
-  const procedures = plan.stages.map(({ runs }) => procedureOf(runs));
-  const batches = procedures.flatMap(({ drains }) => drains ?? []);
-  if (batches.length === 0) return plan;
-  const [onlyNode] = procedures.flatMap(({ onlyNode }) => onlyNode ?? []);
-  const { document } = plan;
-  const notes = [
-    ...plan.notes ?? [],
-    ...linesIf([
-      onlyNode !== undefined,
-      `No other node takes the pods of ${onlyNode}, so they are down until it is back, whatever their budgets say.`,
-    ]),
-  ];
+export async function withDrainForecast(plan: Plan, cluster: LiveCluster): Promise<Plan> {
+  const draining = plan.stages.filter((stage) => drainsOf(stage).length > 0);
+  const batches = draining.flatMap(drainsOf);
+  const tainted = plan.stages.flatMap(evictingTaints);
+  if (batches.length + tainted.length === 0) return plan;
+  const force = tainted.length === 0 && draining.every(isForced);
   const workloads = await queryWorkloads(cluster);
   if (workloads === undefined) {
-    const unknown =
-      "hakube cannot say what the drain would break, because no API server has listed all pods.";
-    return { ...plan, notes: [...notes, unknown] };
+    // A rescue has to work while the API is down. Its drains keep all budgets.
+    const mayStart = force ||
+      tainted.length === 0 && draining.every(({ rescue }) => rescue !== undefined);
+    return {
+      ...plan,
+      notes: [...plan.notes ?? [], ...linesIf([mayStart, `${unreadBudgets.problem}.`])],
+      risks: [...plan.risks ?? [], ...mayStart ? [] : [unreadBudgets]],
+    };
   }
-  const risks = findDrainRisks(workloads, batches, {
-    nodes: nodesForPods(cluster.spec.definition, workloads.nodes),
-    onlyNode,
-  });
+  const nodes = nodesForPods(cluster.spec.definition, workloads.nodes);
+  const risks = findDrainRisks(workloads, batches, nodes);
+  const budgets = force ? [] : overriddenBudgets(risks);
   const forecast = {
     drainRisks: force ? risks.map((risk) => ({ ...risk, blocks: false })) : risks,
   };
   return {
     ...plan,
-    document: { ...document, ...forecast },
-    notes: [...notes, ...describeRisks(risks, force)],
+    document: { ...plan.document, ...forecast },
+    stages: plan.stages.map((stage) =>
+      draining.includes(stage) && budgets.length > 0 ? overriding(budgets, stage) : stage
+    ),
+    notes: [
+      ...plan.notes ?? [],
+      ...linesIf([
+        nodes.length === 1 && batches.flat().includes(nodes[0] ?? ""),
+        `No other node takes the pods of ${nodes[0]}, so they are down until it is back.`,
+      ]),
+      ...describeRisks(risks, force),
+    ],
+    risks: [
+      ...plan.risks ?? [],
+      ...[
+        budgetRisk("the drain cannot keep", budgets),
+        budgetRisk(
+          "a new NoExecute taint evicts pods despite",
+          exceededBudgets(workloads, tainted),
+        ),
+      ].filter(({ names }) => names.length > 0),
+    ],
   };
+}
+
+function drainsOf({ runs }: Stage): readonly (readonly string[])[] {
+  return procedureOf(runs).drains ?? [];
+}
+
+/** Names the nodes that get a NoExecute taint. Kubernetes deletes their pods, and asks no budget. */
+function evictingTaints({ effects = [] }: Stage): string[] {
+  return effects.filter((effect) => effect.kind === "taint" && effect.taint.endsWith(":NoExecute"))
+    .map(({ node }) => node);
+}
+
+/** With `reset --force`, the user has agreed that all pods are deleted. */
+function isForced({ effects = [] }: Stage): boolean {
+  return effects.some((effect) => effect.kind === "leave" && effect.isForced);
+}
+
+const unreadBudgets: Risk = {
+  kind: "budgets",
+  problem:
+    "hakube cannot say which applications this would stop, because no API server has listed all pods and PodDisruptionBudgets",
+  names: [],
+  hints: [readAgainHint],
+};
+
+function budgetRisk(cause: string, names: readonly string[]): Risk {
+  return {
+    kind: "budgets",
+    problem: `${cause} these PodDisruptionBudgets`,
+    names,
+    question: "Delete their pods anyway, even if their applications are down then?",
+    hints: [
+      "give these applications more healthy replicas and another node, or relax their budgets",
+      "to see the budgets: kubectl get poddisruptionbudgets --all-namespaces",
+    ],
+  };
+}
+
+/** Names the budgets to each script that drains. `lib/operations/parts/pods.sh` keeps all others. */
+function overriding(budgets: readonly string[], stage: Stage): Stage {
+  const procedure = procedureOf(stage.runs);
+  const agreed = { overriddenBudgets: budgets.join(" ") };
+  const scripts = procedure.scripts.map((script) =>
+    "drainSeconds" in script.parameters ? { ...script, agreed } : script
+  );
+  return { ...stage, runs: { ...procedure, scripts } };
 }
 
 /** The lines of a plan. @param force whether pods that cannot be evicted are deleted */
@@ -63,17 +130,22 @@ function describeRisks(risks: readonly DrainRisk[], force: boolean): string[] {
       heading,
       ...[...Map.groupBy(list, ({ reason }) => reason).values()].flatMap(describeSimilar),
     ];
-  const { waits = [], effects = [] } = Object.groupBy(
-    risks.filter(({ blocks }) => !blocks),
-    ({ reason }) => reason === "disruption-budget" ? "waits" : "effects",
+  const { stops = [], overridden = [], waits = [], effects = [] } = Object.groupBy(
+    risks,
+    ({ reason, blocks }) => {
+      if (reason === "overridden-budget") return force ? "stops" : "overridden";
+      if (blocks) return "stops";
+      return reason === "disruption-budget" ? "waits" : "effects";
+    },
   );
   return [
     ...section(
       force
         ? "Because of --force, pods are deleted despite this:"
         : "The drain will fail unless this changes:",
-      risks.filter(({ blocks }) => blocks),
+      stops,
     ),
+    ...section("Only if you agree, pods are deleted despite these budgets:", overridden),
     ...section("The drain may have to wait:", waits),
     ...section("The drain affects these applications:", effects),
   ];

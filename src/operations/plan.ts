@@ -12,6 +12,7 @@ import { nodesServedBy } from "../runs/run_purpose.ts";
 import { workKindOf } from "../spec/scripts.ts";
 import type { ClusterSpec } from "../spec/spec.ts";
 import { distinctScripts, type PlannedScript } from "./planned_scripts.ts";
+import type { Risk } from "./risk.ts";
 import { type Procedure, procedureOf, type Run } from "./stage_runs.ts";
 
 /** What a user can ask hakube to do to a cluster. It only reads: the stages of its plan do the work. */
@@ -69,6 +70,8 @@ export interface Plan {
   readonly showsStagePlans?: boolean;
   /** It changes nothing. So the assets and the records of the masters stay as they are, and a render stays in memory. */
   readonly onlyRehearses?: boolean;
+  /** Each needs a consent of its own. The runner adds those that follow from the stages, such as the budgets of a drain. */
+  readonly risks?: readonly Risk[];
   readonly confirmation: Confirmation;
   /** Writes into the assets what the operation has found out. It runs before the stages, even if there are none. */
   readonly correctRecord?: () => Promise<void>;

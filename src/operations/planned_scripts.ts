@@ -7,6 +7,8 @@ export interface PlannedScript {
   readonly name: ScriptName;
   /** Those that the plan decides. Others depend on the node, or on what hakube finds on its way. */
   readonly parameters: ScriptInputs;
+  /** More values, which come from a risk that the user has agreed to. The runner adds them to each run. */
+  readonly agreed?: ScriptInputs;
   /** Names of the nodes that run it. Default: any node of its stage. */
   readonly nodes?: readonly string[];
 }
@@ -77,7 +79,9 @@ export function scriptsOf(
 
 /** Removes repetitions from a list of scripts, and leaves out their nodes. */
 export function distinctScripts(scripts: readonly PlannedScript[]): PlannedScript[] {
-  const plain = scripts.map(({ name, parameters }) => ({ name, parameters }));
+  const plain = scripts.map(({ name, parameters, agreed }) => (
+    { name, parameters: { ...parameters, ...agreed } }
+  ));
   return [...new Map(plain.map((script) => [JSON.stringify(script), script])).values()];
 }
 
@@ -99,12 +103,12 @@ export function onlyPlanned(
 ): Pick<ScriptRuns, "run"> {
   return {
     async run(node, name, inputs = {}, onMessage) {
-      const isPlanned = scripts.some((script) =>
+      const planned = scripts.find((script) =>
         script.name === name &&
         Object.entries(script.parameters).every(([name, value]) => inputs[name] === value)
       );
-      if (!isPlanned) throw new Error(`the plan has no script ${name} with these parameters`);
-      return await runs.run(node, name, inputs, onMessage);
+      if (!planned) throw new Error(`the plan has no script ${name} with these parameters`);
+      return await runs.run(node, name, { ...inputs, ...planned.agreed }, onMessage);
     },
   };
 }

@@ -3,7 +3,7 @@ import * as z from "zod";
 import { sha256 } from "../assets/digest.ts";
 import { findCoordinator } from "../cluster/coordinator.ts";
 import { greetingsOf, type LiveCluster, refreshGreetings } from "../cluster/live_cluster.ts";
-import type { NodeFactReader, Observation } from "../cluster/observation.ts";
+import type { NodeFactReader } from "../cluster/observation.ts";
 import { observe } from "../cluster/observe.ts";
 import { assertClusterInstalled, blameUnreachable } from "../cluster/preconditions.ts";
 import { readAgainHint, required, UnreadableError } from "../cluster/required_facts.ts";
@@ -17,7 +17,7 @@ import {
 } from "../definition/cluster_definition.ts";
 import { linesIf, listNames } from "../text.ts";
 import { type DocumentFields, jsonDocument } from "../json_document.ts";
-import { drainForecastFields, withDrainForecast } from "./drain_forecast.ts";
+import { drainForecastFields } from "./drain_forecast.ts";
 import { ask, type Operation, type Plan } from "./plan.ts";
 import { scriptsField } from "./planned_scripts.ts";
 import { candidates, chosenNodes, type NodeChoice } from "./rollout/choose_nodes.ts";
@@ -65,20 +65,19 @@ export function reboot(request: RebootRequest): Operation {
     },
     async plan(cluster) {
       const nodes = candidates(cluster.spec, request);
-      const { fields, seen } = await blameUnreachable(
+      const fields = await blameUnreachable(
         cluster,
         nodes,
         () => planIdle(cluster, request),
       );
       const coordinator = await findCoordinator(cluster);
-      const plan = rebootPlan(
+      return rebootPlan(
         cluster.spec.definition,
         fields,
         coordinator,
         request,
-        controlsOf(cluster, request, seen.kubernetesNodes),
+        controlsOf(cluster, request),
       );
-      return await withDrainForecast(cluster, plan);
     },
   };
 }
@@ -86,8 +85,8 @@ export function reboot(request: RebootRequest): Operation {
 async function planIdle(
   cluster: LiveCluster,
   request: RebootRequest,
-): Promise<PlannedReboot> {
-  const planNow = async (): Promise<PlannedReboot> => {
+): Promise<RebootPlan> {
+  const planNow = async (): Promise<RebootPlan> => {
     const seen = await observe(cluster, { kubernetesNodes });
     const nodes = chosenNodes(cluster.spec, request, seen.kubernetesNodes);
     const installed = installedNodes(cluster, seen).filter((node) => nodes.includes(node));
@@ -100,23 +99,17 @@ async function planIdle(
       inCluster: listed.get(node.nodeName),
       isCurrent: current.includes(node.nodeName),
     }));
-    return { fields: planReboot(boots, request, cluster.ports.clock.now()), seen };
+    return planReboot(boots, request, cluster.ports.clock.now());
   };
   const planned = await planNow();
   // The runs may be the reboots of an interrupted command, to which this one attaches. Wait for all others, and until
   // all nodes are marked.
   const mustWait = greetingsOf(cluster.runs).values().some(({ run }) =>
-    run !== null && (!planned.fields.resumes || !run.runId.includes("-reboot-node-"))
+    run !== null && (!planned.resumes || !run.runId.includes("-reboot-node-"))
   );
   if (!mustWait) return planned;
   await refreshGreetings(cluster);
   return await planNow();
-}
-
-/** A plan, and what it is made from. */
-interface PlannedReboot {
-  readonly fields: RebootPlan;
-  readonly seen: Observation<{ kubernetesNodes: typeof kubernetesNodes }>;
 }
 
 const rebootReason: NodeFactReader<string> = {

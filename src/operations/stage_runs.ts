@@ -34,8 +34,6 @@ export interface Procedure {
   readonly scripts: readonly PlannedScript[];
   /** Names of the nodes that it drains. Those of one list are drained at the same time. */
   readonly drains?: readonly (readonly string[])[];
-  /** The drained node whose budgets cannot hold, because no other node takes pods. */
-  readonly onlyNode?: string | undefined;
   readonly run: (sequence: RunSequence) => Promise<void>;
 }
 

@@ -12,6 +12,7 @@ import {
 } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import {
+  allowRemovedApisOption,
   paceOf,
   rehearsalOf,
   rehearseOption,
@@ -38,6 +39,7 @@ export function addApplyCommand(program: Program, context: CommandContext): void
     .description(description)
     .addOption(openFirewallOption())
     .addOption(ignorePreflightOption())
+    .addOption(allowRemovedApisOption())
     .addOption(rehearseOption())
     .addOption(skipRehearsalOption())
     .addOption(allowOldSecretsOption())

@@ -4,6 +4,7 @@ import { needs } from "../../workspace/needs.ts";
 import type { CommandContext, Program } from "../cli_context.ts";
 import { drainTimeoutOption, operationCommand } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
+import { overrideBudgetsOption } from "../rollout_options.ts";
 import { runOperation } from "../session/change_command.ts";
 
 /** `hakube reset DEFINITION [NODE...]` */
@@ -20,6 +21,7 @@ export function addResetCommand(program: Program, context: CommandContext): void
     .option("--all", "reset all nodes and delete all data of the cluster")
     .option("--confirm <name>", "with --all: name of the cluster, to confirm")
     .addOption(drainTimeoutOption())
+    .addOption(overrideBudgetsOption())
     .option("--force", "delete pods that have no controller or cannot be evicted in time")
     .option(
       "--force-quorum-loss <name>",

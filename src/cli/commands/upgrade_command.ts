@@ -3,6 +3,7 @@ import type { CommandContext, Program } from "../cli_context.ts";
 import { ignorePreflightOption, operationCommand } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import {
+  allowRemovedApisOption,
   rehearsalOf,
   rehearseOption,
   rolloutOf,
@@ -25,6 +26,7 @@ export function addUpgradeCommand(program: Program, context: CommandContext): vo
         "hakube rollback takes an upgrade back.",
     )
     .addOption(ignorePreflightOption())
+    .addOption(allowRemovedApisOption())
     .addOption(rehearseOption())
     .addOption(skipRehearsalOption())
     .addHelpText(

@@ -32,6 +32,7 @@ import { InterruptHandler } from "../progress/interrupt_handler.ts";
 import { PlanView } from "../progress/plan_view.ts";
 import { chooseScripts } from "./choose_scripts.ts";
 import { type ConfirmFlags, confirmPlan } from "./confirm.ts";
+import { confirmRisks, type RiskFlags } from "./confirm_risks.ts";
 import { OneChange } from "./one_change.ts";
 import { type ClusterLogin, openCluster } from "./open_cluster.ts";
 import { confirmPulledSecrets } from "./outside_files.ts";
@@ -43,11 +44,17 @@ import { approveRecipients, type RecipientFlags, showRecipients } from "./approv
 import { exitCodes } from "../../errors.ts";
 
 /** The options of commands that change machines. Each command has only some of them. */
-export type PlanOptions = OperationOptions & ConfirmFlags & PendingFlags & RecipientFlags & {
-  readonly allowEdited?: true | undefined;
-  readonly allowOldSecrets?: true | undefined;
-  readonly allowOldFiles?: true | undefined;
-};
+export type PlanOptions =
+  & OperationOptions
+  & ConfirmFlags
+  & PendingFlags
+  & RecipientFlags
+  & RiskFlags
+  & {
+    readonly allowEdited?: true | undefined;
+    readonly allowOldSecrets?: true | undefined;
+    readonly allowOldFiles?: true | undefined;
+  };
 
 /** What only some commands need. */
 export interface PlanExtras {
@@ -99,8 +106,9 @@ export async function runPlan(
   if (!options.json && !options.quiet) warnAboutReleases(path, plan, loaded, context);
   await showRecipients(spec.definition.recipients, definition, context);
   const code = plan.failedLogins.some(({ isLeftOut }) => isLeftOut) ? exitCodes.connection : 0;
-  if (options.dryRun) return code;
   if (ports.prompter.interactive && !options.yes) change.releaseForQuestion();
+  await confirmRisks(plan.risks ?? [], options, ports.prompter);
+  if (options.dryRun) return code;
   await approve(shown, options, context);
   await change.lock(plan);
   if (plan.onlyRehearses) return await watch(plan, change, login, context);

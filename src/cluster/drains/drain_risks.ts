@@ -16,7 +16,8 @@ export const drainRiskSchema = z.object({
     "empty-dir",
   ]).describe(
     "What the problem is. `all-replicas`: they are drained at the same time. " +
-      "`overridden-budget`: no other node takes pods, so the drain does not wait for this budget.",
+      "`overridden-budget`: the drain cannot keep this budget, so the command needs your consent to delete its pods. " +
+      "`disruption-budget`: the drain waits for this budget.",
   ),
   blocks: z.boolean().describe("Whether the drain would fail."),
   nodes: z.array(z.string()).describe("Names of the drained nodes that it concerns."),
@@ -28,47 +29,26 @@ export const drainRiskSchema = z.object({
 /** Something that stops a drain, or that a drain interrupts or deletes. */
 export type DrainRisk = DeepReadonly<z.infer<typeof drainRiskSchema>>;
 
-/** Where the pods of drained nodes can go. */
-export interface Places {
-  /** Names of the nodes for applications. Without them, there is always one more. */
-  readonly nodes?: readonly string[] | undefined;
-  /** The drain of this node deletes pods whose budget has no pod on another node. */
-  readonly onlyNode?: string | undefined;
-}
-
 /**
  * Predicts what `kubectl drain` does with the pods that run now. Risks that stop it come first.
  * @param batches names of the nodes. Those of one batch are drained at the same time
+ * @param places names of the nodes for applications. Without them, there is always one more
  */
 export function findDrainRisks(
-  { pods, budgets, volumes, deadNodes, nodes }: Workloads,
+  workloads: Workloads,
   batches: readonly (readonly string[])[],
-  places: Places = {},
+  places?: readonly string[],
 ): DrainRisk[] {
+  const { pods, volumes, deadNodes } = workloads;
   // Nothing is evicted from a dead node.
   const drained = new Set(batches.flat().filter((name) => !deadNodes.has(name)));
   const movable = pods.filter(({ controller }) =>
     !["DaemonSet", "Node"].includes(controller?.kind ?? "")
   );
   const evicted = movable.filter(({ node }) => drained.has(node));
-  const byNamespace = Map.groupBy(budgets, ({ namespace }) => namespace);
-  const budgetsOf = (pod: Pod): Budget[] =>
-    (byNamespace.get(pod.namespace) ?? []).filter((budget) => selects(budget, pod));
-  const cordoned = new Set(nodes.filter(({ isCordoned }) => isCordoned).map(({ name }) => name));
-  const open = places.nodes?.filter((name) => !deadNodes.has(name) && !cordoned.has(name));
-  const withoutPlace = new Set(
-    batches.filter((batch) => open?.every((name) => batch.includes(name))).flat(),
-  );
-  const elsewhere = pods.filter(({ node }) => node !== "" && node !== places.onlyNode);
-  const outlookOf = ({ node, namespace }: Pod): Outlook => ({
-    hasPlace: !withoutPlace.has(node),
-    overrides: (budget) =>
-      node === places.onlyNode &&
-      !elsewhere.some((other) => other.namespace === namespace && selects(budget, other)),
-  });
   const byClaim = new Map(volumes.map((volume) => [volume.claim, volume]));
   return merged([
-    ...evicted.flatMap((pod) => budgetRisks(pod, budgetsOf(pod), outlookOf(pod))),
+    ...budgetRisks(workloads, evicted, batches, places),
     ...evicted.filter(({ controller }) => controller === undefined).map((pod) => ({
       ...risk("no-controller", pod, "has no controller, so nothing would create it again"),
       blocks: true,
@@ -84,6 +64,22 @@ export function findDrainRisks(
       risk("empty-dir", pod, `loses its emptyDir volumes: ${pod.emptyDirs.join(", ")}`)
     ),
   ]);
+}
+
+/** Names the budgets that the drains cannot keep, as `NAMESPACE/NAME`. */
+export function overriddenBudgets(risks: readonly DrainRisk[]): string[] {
+  const names = risks.filter(({ reason }) => reason === "overridden-budget")
+    .map(({ namespace, object }) => `${namespace}${object.slice(object.indexOf("/"))}`);
+  return [...new Set(names)];
+}
+
+/** Names the budgets that would not allow the loss of all pods on these nodes at once, as `NAMESPACE/NAME`. */
+export function exceededBudgets({ pods, budgets }: Workloads, nodes: readonly string[]): string[] {
+  const lost = pods.filter(({ node, isReady }) => isReady && nodes.includes(node));
+  return budgets.filter((budget) =>
+    lost.filter((pod) => pod.namespace === budget.namespace && selects(budget, pod)).length >
+      budget.allowedEvictions
+  ).map(({ namespace, name }) => `${namespace}/${name}`);
 }
 
 /** @param subject by default the controller of the pod, because its replicas have the same problem */
@@ -116,13 +112,65 @@ function selects({ selector }: Budget, { labels }: Pod): boolean {
   }) ?? false;
 }
 
-/** Where a pod can go while its node is drained. */
+/** What a budget meets while one of its pods is evicted. */
 interface Outlook {
-  /** Whether another node takes applications in the meantime. */
-  readonly hasPlace: boolean;
-  /** Whether the drain deletes the pod, if this budget holds it back. */
-  readonly overrides: (budget: Budget) => boolean;
+  /** Whether no other node takes applications in the meantime. */
+  readonly hasNoPlace: boolean;
+  /** Whether another node is out of service now, and the plan brings it back. */
+  readonly awaitsNode: boolean;
+  /** How many of the budget's ready pods are evicted together with this one. */
+  readonly evictions: number;
+  /** Whether the budget has a pod on a node that is not for applications, so that its other pods can move there. */
+  readonly toleratesTaints: boolean;
 }
+
+function budgetRisks(
+  { pods, budgets, deadNodes, nodes }: Workloads,
+  evicted: readonly Pod[],
+  batches: readonly (readonly string[])[],
+  places: readonly string[] | undefined,
+): DrainRisk[] {
+  const out = new Set(nodes.filter(({ isCordoned }) => isCordoned).map(({ name }) => name))
+    .union(deadNodes);
+  const open = places?.filter((name) => !out.has(name));
+  const returning = batches.flat().filter((name) => out.has(name));
+  const batchOf = new Map(batches.flatMap((batch) => batch.map((name) => [name, batch] as const)));
+  const byNamespace = Map.groupBy(pods, ({ namespace }) => namespace);
+  const podsOf = new Map(budgets.map((budget) => [
+    budget,
+    new Set(byNamespace.get(budget.namespace)?.filter((pod) => selects(budget, pod))),
+  ]));
+  return evicted.filter(({ isPending }) => !isPending).flatMap((pod) => {
+    const own = budgets.filter((budget) => podsOf.get(budget)?.has(pod));
+    const batch = batchOf.get(pod.node) ?? [];
+    return own.flatMap((budget) => {
+      const peers = [...podsOf.get(budget) ?? []].filter(({ node }) => node !== "");
+      const verdict = own.length > 1 ? sharesPods : judgeBudget(pod, budget, {
+        hasNoPlace: open?.every((name) => batch.includes(name)) ?? false,
+        awaitsNode: returning.some((name) => !batch.includes(name)),
+        evictions: peers.filter(({ node, isReady }) => isReady && batch.includes(node)).length,
+        toleratesTaints: peers.some(({ node }) => !places?.includes(node)),
+      });
+      const subject = { kind: "PodDisruptionBudget", name: budget.name };
+      return verdict === undefined ? [] : [risk(verdict.reason, pod, verdict.text, subject)];
+    });
+  });
+}
+
+interface Verdict {
+  readonly reason: "overridden-budget" | "disruption-budget";
+  readonly text: string;
+}
+
+function cannotBeKept(why: string): Verdict {
+  return { reason: "overridden-budget", text: `cannot be kept, because ${why}` };
+}
+
+function waits(text: string): Verdict {
+  return { reason: "disruption-budget", text };
+}
+
+const sharesPods: Verdict = cannotBeKept("no pod with more than one budget can be evicted");
 
 /** Pods with another controller belong to an operator. */
 const builtInControllers: readonly string[] = [
@@ -134,31 +182,28 @@ const builtInControllers: readonly string[] = [
 ];
 
 /** https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/ */
-function budgetRisks(pod: Pod, budgets: readonly Budget[], outlook: Outlook): DrainRisk[] {
-  const [budget, ...others] = budgets;
-  if (budget === undefined || pod.isPending) return [];
-  const about = (reason: DrainRisk["reason"], text: string, { name }: Budget = budget): DrainRisk =>
-    risk(reason, pod, text, { kind: "PodDisruptionBudget", name });
-  if (budgets.every(outlook.overrides)) {
-    const text = "cannot be kept, so pods that it holds back are deleted";
-    return budgets.map((one) => about("overridden-budget", text, one));
+function judgeBudget(pod: Pod, budget: Budget, outlook: Outlook): Verdict | undefined {
+  const { hasNoPlace, awaitsNode, evictions, toleratesTaints } = outlook;
+  const { allowedEvictions } = budget;
+  if (!pod.isReady && budget.allowsUnready) return undefined;
+  const isStuck = hasNoPlace && !awaitsNode && !toleratesTaints;
+  if (allowedEvictions > 0) {
+    if (!hasNoPlace || evictions <= allowedEvictions) return undefined;
+    return isStuck
+      ? cannotBeKept("no other node takes its pods")
+      : waits("may stop the drain, because no other node takes new pods in the meantime");
   }
-  if (others.length > 0) {
-    const names = budgets.map(({ name }) => name).join(", ");
-    const text = `cannot be evicted, because it has more than one PodDisruptionBudget: ${names}`;
-    return [{ ...risk("disruption-budget", pod, text), blocks: true }];
-  }
-  if (!pod.isReady && budget.allowsUnready) return [];
-  if (budget.allowsEviction) {
-    const text = "may stop the drain, because no other node takes new pods in the meantime";
-    return outlook.hasPlace ? [] : [about("disruption-budget", text)];
+  if (isStuck) return cannotBeKept("no other node takes its pods");
+  // After an interruption, the missing replica may wait for the node that hakube has left drained.
+  if (awaitsNode && budget.mayRecover) {
+    return waits("allows no eviction until its pods are healthy");
   }
   // Operators such as Longhorn and Rook watch for drains, and lift their budgets when the data is safe.
   const hasOperator = budget.hasOwner ||
     pod.controller !== undefined && !builtInControllers.includes(pod.controller.kind);
   return hasOperator
-    ? [about("disruption-budget", "allows no eviction until its operator lifts it")]
-    : [{ ...about("disruption-budget", "allows no eviction now"), blocks: true }];
+    ? waits("allows no eviction until its operator lifts it")
+    : cannotBeKept("it allows no eviction now");
 }
 
 /** Finds applications that have no ready pod during a drain. Jobs answer no requests. */

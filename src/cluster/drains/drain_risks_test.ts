@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { findDrainRisks, type Places } from "./drain_risks.ts";
+import { findDrainRisks } from "./drain_risks.ts";
 import type { Budget, Pod, Workloads } from "./workloads.ts";
 
 const pod = (node: string, changes: Partial<Pod> = {}): Pod => ({
@@ -22,7 +22,8 @@ const budgets = (changes: Partial<Budget> = {}): Budget[] => [
     namespace: "shop",
     name: "web",
     selector: [],
-    allowsEviction: false,
+    allowedEvictions: 0,
+    mayRecover: false,
     allowsUnready: false,
     hasOwner: false,
     ...changes,
@@ -45,11 +46,11 @@ const table: readonly (readonly [Partial<Workloads>, string, string])[] = [
   [{ pods: [pod("w0"), pod("w1", { isReady: false })] }, "w0 w1", "single-replica w0"],
   [{ pods: [pod("w9")] }, "w0", ""],
   [{ pods: ["Job", "DaemonSet", "Node"].map((kind) => pod("w0", ownedBy(kind))) }, "w0", ""],
-  [{ pods: spread, budgets: budgets() }, "w0 w1", "disruption-budget w0,w1"],
-  [{ pods: spread, budgets: budgets({ allowsEviction: true }) }, "w0", ""],
+  [{ pods: spread, budgets: budgets() }, "w0 w1", "overridden-budget w0,w1"],
+  [{ pods: spread, budgets: budgets({ allowedEvictions: 1 }) }, "w0", ""],
   [{ pods: spread, budgets: budgets({ namespace: "other" }) }, "w0", ""],
-  [{ pods: spread, budgets: budgets({ allowsUnready: true }) }, "w0", "disruption-budget w0"],
-  [{ pods: unready, budgets: budgets() }, "w0", "disruption-budget w0"],
+  [{ pods: spread, budgets: budgets({ allowsUnready: true }) }, "w0", "overridden-budget w0"],
+  [{ pods: unready, budgets: budgets() }, "w0", "overridden-budget w0"],
   [{ pods: unready, budgets: budgets({ allowsUnready: true }) }, "w0", ""],
   [{ pods: [pod("w0", { isPending: true, isReady: false })], budgets: budgets() }, "w0", ""],
   [{ pods: [pod("w0")], budgets: budgets(), deadNodes: new Set(["w0"]) }, "w0", ""],
@@ -79,29 +80,38 @@ Deno.test("findDrainRisks() finds only what these drains would break", () => {
   }
 });
 
-Deno.test("findDrainRisks() promises a failure only for budgets that nothing lifts", () => {
-  const verdict = (workloads: Partial<Workloads>, places: Places = {}, batch = ["w0"]): string =>
-    findDrainRisks({ ...none, pods: spread, budgets: budgets(), ...workloads }, [batch], places)
+Deno.test("findDrainRisks() gives up only the budgets that no drain could keep", () => {
+  const verdict = (workloads: Partial<Workloads>, places?: string[], batches = [["w0"]]): string =>
+    findDrainRisks({ ...none, pods: spread, budgets: budgets(), ...workloads }, batches, places)
       .filter(({ reason }) => reason.endsWith("-budget"))
-      .map(({ reason, blocks }) =>
-        blocks ? "fails" : reason === "overridden-budget" ? "deletes" : "waits"
-      ).join();
-  assert.equal(verdict({}), "fails");
+      .map(({ reason }) => reason === "overridden-budget" ? "asks" : "waits").join();
+  assert.equal(verdict({}), "asks");
   assert.equal(verdict({ budgets: budgets({ hasOwner: true }) }), "waits");
   assert.equal(verdict({ pods: [pod("w0", ownedBy("InstanceManager"))] }), "waits");
+  const lenient = { budgets: budgets({ allowedEvictions: 1 }) };
+  const second = budgets({ name: "b", allowedEvictions: 1 });
+  assert.equal(verdict({ budgets: [...lenient.budgets, ...second] }), "asks,asks");
 
-  const alone = { nodes: ["w0"], onlyNode: "w0" };
-  assert.equal(verdict({ pods: [pod("w0"), pod("")] }, alone), "deletes");
-  assert.equal(
-    verdict({ pods: [pod("w0")], budgets: [...budgets(), ...budgets({ name: "b" })] }, alone),
-    "deletes,deletes",
-  );
-  // A master takes these pods, so their budget holds.
-  assert.equal(verdict({ pods: [pod("w0"), pod("m0")] }, alone), "fails");
+  const twice = [pod("w0"), pod("w0")];
+  assert.equal(verdict({ pods: [pod("w0"), pod("")] }, ["w0"]), "asks");
+  assert.equal(verdict({ pods: twice, budgets: budgets({ hasOwner: true }) }, ["w0"]), "asks");
+  assert.equal(verdict({ ...lenient, pods: [pod("w0")] }, ["w0"]), "");
+  assert.equal(verdict({ ...lenient, pods: twice }, ["w0"]), "asks");
+  // A master takes these pods.
+  assert.equal(verdict({ ...lenient, pods: [...twice, pod("m0")] }, ["w0"]), "waits");
 
-  const [two, lenient] = [{ nodes: ["w0", "w1"] }, { budgets: budgets({ allowsEviction: true }) }];
-  assert.equal(verdict(lenient, two), "");
-  assert.equal(verdict(lenient, two, ["w0", "w1"]), "waits");
-  assert.equal(verdict({ ...lenient, nodes: [{ name: "w1", isCordoned: true }] }, two), "waits");
-  assert.equal(verdict({ ...lenient, deadNodes: new Set(["w1"]) }, two), "waits");
+  const two = ["w0", "w1"];
+  const cordoned = { nodes: [{ name: "w1", isCordoned: true }] };
+  assert.equal(verdict({ ...lenient, pods: twice }, two), "");
+  assert.equal(verdict(lenient, two, [two]), "asks");
+  assert.equal(verdict({ ...lenient, pods: twice, ...cordoned }, two), "asks");
+  assert.equal(verdict({ ...lenient, pods: twice, deadNodes: new Set(["w1"]) }, two), "asks");
+
+  // An interrupted command has left w1 drained, and brings it back first.
+  const resumed = [["w1"], ["w0"]];
+  const degraded = { pods: [pod("w0"), pod("")], budgets: budgets({ mayRecover: true }) };
+  assert.equal(verdict({ ...lenient, pods: twice, ...cordoned }, two, resumed), "waits");
+  assert.equal(verdict({ ...degraded, ...cordoned }, two, resumed), "waits");
+  assert.equal(verdict({ pods: twice, ...cordoned }, two, resumed), "asks");
+  assert.equal(verdict(degraded, two, resumed), "asks");
 });

@@ -25,12 +25,3 @@ export function nodesForPods(definition: ClusterDefinition, listed: readonly Lis
     ...listed.map(({ name }) => name).filter((name) => !defined.has(name)),
   ];
 }
-
-/** Names the node for applications, if there is only one. Its pods have nowhere to go while it is drained. */
-export function onlyNodeForPods(
-  definition: ClusterDefinition,
-  listed: readonly Listed[],
-): string | undefined {
-  const [first, ...others] = nodesForPods(definition, listed);
-  return others.length === 0 ? first : undefined;
-}

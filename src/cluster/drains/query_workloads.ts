@@ -10,7 +10,7 @@ const workloads: ClusterFactReader<Workloads> = {
   read: async ({ ask }) => parsed(parseWorkloads(await ask("workloads"))),
 };
 
-/** Reads what a drain would meet. It is only a forecast, so no work depends on it. @returns undefined if that fails */
+/** Reads what a drain would meet. @returns undefined if that fails */
 export async function queryWorkloads(cluster: LiveCluster): Promise<Workloads | undefined> {
   return knownOr((await observe(cluster, { workloads })).workloads, undefined);
 }

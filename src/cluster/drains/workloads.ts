@@ -44,7 +44,10 @@ export interface Budget {
   readonly name: string;
   /** All must match. undefined: it selects no pods. */
   readonly selector: readonly Expression[] | undefined;
-  readonly allowsEviction: boolean;
+  /** How many of its pods may be evicted now. */
+  readonly allowedEvictions: number;
+  /** Whether it would allow more evictions if all its pods were healthy. */
+  readonly mayRecover: boolean;
   /** Whether pods that are not ready may be evicted, even if others may not. */
   readonly allowsUnready: boolean;
   /** Whether it belongs to another object, so that a program manages it. */
@@ -71,9 +74,11 @@ export function parseWorkloads(answer: StateAnswer<"workloads">): Workloads | un
   ]
     .map(parseRows);
   if (!nodes || !pods || !budgets || !volumes) return undefined;
+  const understood = budgets.flatMap(parseBudget);
+  if (understood.length < budgets.length) return undefined;
   return {
     pods: pods.flatMap(parsePod),
-    budgets: budgets.flatMap(parseBudget),
+    budgets: understood,
     volumes: volumes.map(parseVolume),
     deadNodes: new Set(
       nodes.filter(({ fields }) => fields[0] === "Unknown").map(({ name }) => name),
@@ -161,6 +166,7 @@ const budgetStatus = z.object({
   disruptionsAllowed: z.number(),
   currentHealthy: z.number(),
   desiredHealthy: z.number(),
+  expectedPods: z.number().default(0),
 });
 
 /** https://kubernetes.io/docs/tasks/run-application/configure-pdb/#unhealthy-pod-eviction-policy */
@@ -168,7 +174,7 @@ function parseBudget({ namespace, name, fields }: Row): Budget[] {
   const [spec, status] = [parseField(budgetSpec, fields[0]), parseField(budgetStatus, fields[1])];
   if (spec === undefined || status === undefined) return [];
   const { selector, unhealthyPodEvictionPolicy } = spec;
-  const { disruptionsAllowed, currentHealthy, desiredHealthy } = status;
+  const { disruptionsAllowed, currentHealthy, desiredHealthy, expectedPods } = status;
   return [{
     namespace,
     name,
@@ -177,7 +183,8 @@ function parseBudget({ namespace, name, fields }: Row): Budget[] {
         .map(([key, value]) => ({ key, operator: "In", values: [value] })),
       ...selector.matchExpressions,
     ],
-    allowsEviction: disruptionsAllowed > 0,
+    allowedEvictions: disruptionsAllowed,
+    mayRecover: expectedPods > Math.max(currentHealthy, desiredHealthy),
     allowsUnready: unhealthyPodEvictionPolicy === "AlwaysAllow" ||
       desiredHealthy > 0 && currentHealthy >= desiredHealthy,
     hasOwner: (parseField(ownerList, fields[2]) ?? []).length > 0,

@@ -8,7 +8,6 @@ import { blameUnreachable } from "../../cluster/preconditions.ts";
 import { inSettings } from "../../cluster/compare/difference.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
 import { PreconditionError } from "../../errors.ts";
-import { withDrainForecast } from "../drain_forecast.ts";
 import { endInheritedSettings } from "../../earlier/inherited.ts";
 import { assertScriptsCanRun } from "../../earlier/clusters.ts";
 import { install } from "../install/install.ts";
@@ -46,8 +45,7 @@ export function apply(request: ChangeRequest): Operation {
         cluster,
         nodes,
         () => planApply(cluster, { ...request, opensFirewall }),
-      )
-        .then((plan) => withDrainForecast(cluster, plan));
+      );
     },
   };
 }

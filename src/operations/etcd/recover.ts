@@ -18,6 +18,7 @@ import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { assertCertificatesValid, type ConnectedNode } from "../../runs/connect_nodes.ts";
 import { makeIgnoredDirectory } from "../../runs/follow_run.ts";
 import type { Operation, Plan } from "../plan.ts";
+import type { Risk } from "../risk.ts";
 import { scriptsField } from "../planned_scripts.ts";
 import type { RunSequence } from "../sequence.ts";
 import type { MasterClaims } from "./master_claims.ts";
@@ -42,7 +43,7 @@ export const recoveryPlanDocument = jsonDocument("RecoveryPlan", {
   unreachable: z.array(z.string())
     .describe("Masters that did not answer. They must not return with their old data."),
   newerMasters: z.array(z.string())
-    .describe("Masters with newer data, which will be lost. Consider recovering from one of them."),
+    .describe("Masters with newer data. The command needs your consent to discard it."),
   backupDirectory: backupDirectoryField,
   ...scriptsField,
 });
@@ -162,6 +163,7 @@ function recoveryPlan(cluster: LiveCluster, recovery: Recovery): Plan {
       runs: { nodes: Object.values(nodes).flat(), scripts: recoveryScripts(inputs), run },
     }],
     notes,
+    risks: newerDataRisks(document, claims),
     confirmation: {
       kind: "name",
       consequence: `this rebuilds etcd of "${clusterName}" from the data of "${master}" only`,
@@ -178,6 +180,22 @@ function recoveryPlan(cluster: LiveCluster, recovery: Recovery): Plan {
         "Delete it once the cluster works as expected.",
       ],
   };
+}
+
+/** The data of a newer master may be damaged, so the user can still choose an older one. */
+function newerDataRisks(
+  { master, newerMasters }: RecoveryPlan,
+  { revisions }: MasterClaims,
+): Risk[] {
+  const revision = (name: string): bigint => revisions.get(name) ?? 0n;
+  const [newest] = newerMasters.toSorted((one, other) => Number(revision(other) - revision(one)));
+  return newest === undefined ? [] : [{
+    kind: "newer-data",
+    problem: `"${master}" lacks changes that these masters have`,
+    names: newerMasters,
+    question: "Discard these changes?",
+    hints: [`to keep them: hakube etcd recover DEFINITION ${newest}`],
+  }];
 }
 
 /** Saves the survivor's data on this machine before any of it is replaced. */
@@ -234,12 +252,11 @@ export function recoveryFields(
 }
 
 function describeRecovery(
-  { master, resumes, snapshot, unreachable, newerMasters, backupDirectory }: RecoveryPlan,
+  { master, resumes, snapshot, unreachable, backupDirectory }: RecoveryPlan,
 ): string[] {
   const steps = linesIf(
     [true, `This rebuilds etcd from the data of "${master}", with "${master}" as the only member.`],
     [true, "Changes that only the other masters have will be lost."],
-    [newerMasters.length > 0, `Warning: these masters have newer data: ${newerMasters.join(", ")}`],
     [true, "etcd is stopped on all masters that answer. Only then the new etcd cluster starts."],
     [true, `A snapshot of the data is first saved on this machine: ${snapshot}`],
   );

@@ -97,7 +97,7 @@ export async function findTasks(
 }
 
 /** The stages of some tasks, and all that a plan says about them. */
-export interface PlannedTasks extends Pick<Plan, "stages" | "observed"> {
+export interface PlannedTasks extends Pick<Plan, "stages" | "observed" | "risks"> {
   /** For the command's JSON. */
   readonly fields: object;
   readonly notes: readonly string[];
@@ -132,6 +132,7 @@ export async function planTasks(situation: Situation): Promise<PlannedTasks> {
   return {
     stages: [...release.stages, ...stages, ...addons.stages],
     observed: compared?.observed ?? installation?.observed,
+    risks: outlook?.risks ?? [],
     fields: { ...outlook?.fields, ...addons.fields },
     notes: [
       ...outlook?.notes ?? [],
@@ -153,8 +154,8 @@ function workingMasters({ cluster, compared }: Situation): string[] {
 /** Says what an upgrade interrupts, undoes and would break. */
 async function describeVersions(
   { cluster, compared, tasks, differences: { upgrade } }: ComparedSituation,
-): Promise<Pick<PlannedTasks, "fields" | "notes">> {
-  const { fields, notes } = await lookAhead(
+): Promise<Pick<PlannedTasks, "fields" | "notes" | "risks">> {
+  const { fields, notes, risks } = await lookAhead(
     cluster,
     installedVersions(cluster, compared.observed),
     upgrade,
@@ -162,6 +163,7 @@ async function describeVersions(
   const listsEdits = hasTask(tasks, "settings");
   return {
     fields,
+    risks,
     notes: [
       ...listsEdits ? [] : undoneEdits(upgrade, compared.differences),
       ...removedFlagNotes(cluster.spec, upgrade, compared.observed.nodes),

@@ -22,9 +22,7 @@ export async function taintsStage(
     title: "taints, one node after another",
     details: changes.map((change) =>
       describeDifference(change) +
-      (change.taint.endsWith(":NoExecute")
-        ? ", which evicts pods at once, despite disruption budgets"
-        : "")
+      (change.taint.endsWith(":NoExecute") ? ", which evicts pods at once" : "")
     ),
     listsAll: true,
     effects: changes.map(({ node = "", taint }) => ({ kind: "taint", node, taint })),

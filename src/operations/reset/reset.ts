@@ -22,7 +22,7 @@ import { linesIf, quote } from "../../text.ts";
 import { didYouMean } from "../../definition/suggest.ts";
 import { PreconditionError, UsageError } from "../../errors.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
-import { drainForecastFields, withDrainForecast } from "../drain_forecast.ts";
+import { drainForecastFields } from "../drain_forecast.ts";
 import { loadBalancerStages } from "../load_balancers.ts";
 import { ask, type Operation, type Plan, type Stage } from "../plan.ts";
 import { lostWayBack } from "../upgrade/last_upgrade.ts";
@@ -76,8 +76,7 @@ export function reset(request: ResetRequest): Operation {
         names.includes(nodeName) && (cleans || role === "master")
       );
     },
-    plan: async (cluster) =>
-      withDrainForecast(cluster, await makePlan(cluster, request), request.force),
+    plan: (cluster) => makePlan(cluster, request),
   };
 }
 

@@ -4,7 +4,6 @@ import { computeQuorum } from "../../cluster/quorum.ts";
 import { unlessDown } from "../../cluster/required_facts.ts";
 import { namesOf } from "../../definition/cluster_definition.ts";
 import { linesIf } from "../../text.ts";
-import { withDrainForecast } from "../drain_forecast.ts";
 import { ask, type Plan, type Stage, type StageGuards } from "../plan.ts";
 import { isPartial } from "../rollout/choose_nodes.ts";
 import { controlsOf } from "../rollout/controls.ts";
@@ -34,7 +33,7 @@ export async function rollBackInPlace(rollback: Rollback): Promise<Plan> {
     workersAtOnce(request.maxUnavailable, versions.nodes.map(({ node }) => node)),
   );
   const hasNodes = returningNodes(toUndo).length > 0;
-  return await withDrainForecast(cluster, {
+  return {
     ...downloads,
     document: rollbackFields(rollback),
     observed,
@@ -55,7 +54,7 @@ export async function rollBackInPlace(rollback: Rollback): Promise<Plan> {
       ]),
     ],
     confirmation: ask("Take the upgrade back?"),
-  });
+  };
 }
 
 /** The order is that of an upgrade in reverse, so no kubelet is newer than an API server. But broken nodes come first. */
@@ -84,7 +83,7 @@ function nodesStage(rollback: Rollback, width: number): Stage {
         { script: "upgrade_etcd", nodes: names(toUndo.etcd), drain: "unneeded" },
       ],
       interrupted: drainedNodes(versions),
-    }, controlsOf(cluster, request, rollback.observed.kubernetesNodes)),
+    }, controlsOf(cluster, request)),
   };
 }
 

@@ -1,7 +1,3 @@
-import type { KubernetesNode } from "../../cluster/facts/cluster_state.ts";
-import { absent, type Fact } from "../../cluster/observation.ts";
-import { unlessDown } from "../../cluster/required_facts.ts";
-import { onlyNodeForPods } from "../../cluster/drains/nodes_for_pods.ts";
 import { findCoordinators } from "../../cluster/coordinator.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { InterruptedError, UsageError } from "../../errors.ts";
@@ -13,7 +9,6 @@ import type { Controls } from "./rollout.ts";
 export function controlsOf(
   cluster: LiveCluster,
   { drainSeconds, pauses, skipsCheck }: Pace,
-  kubernetesNodes: Fact<readonly KubernetesNode[]> = absent,
 ): Controls {
   const { spec, confirm } = cluster;
   if (pauses && confirm === undefined) {
@@ -33,11 +28,8 @@ export function controlsOf(
       cluster,
     );
   };
-  // Without the list, there may be more nodes, so all budgets hold.
-  const listed = unlessDown(kubernetesNodes);
   return {
     drainSeconds,
-    onlyNode: listed && onlyNodeForPods(spec.definition, listed),
     checkSeconds: skipsCheck ? undefined : spec.definition.applicationCheck?.seconds,
     findCoordinators: () => findCoordinators(cluster),
     pause: pauses ? pause : undefined,

@@ -5,7 +5,7 @@
 
 import { mapLimit } from "../../concurrency.ts";
 import type { NodeOutcome } from "../../runs/run_events.ts";
-import { scriptsOf, type ScriptValues } from "../planned_scripts.ts";
+import { scriptsOf } from "../planned_scripts.ts";
 import { anyCoordinator, RunSequence, splitIntoBatches } from "../sequence.ts";
 import {
   type Procedure,
@@ -42,8 +42,6 @@ export interface Rollout {
 /** What a rollout needs from the cluster and from the user. */
 export interface Controls {
   readonly drainSeconds: number;
-  /** The only node for applications. No budget could ever allow its drain. */
-  readonly onlyNode?: string | undefined;
   /** The time limit of the check. Without it, there is no check. */
   readonly checkSeconds?: number | undefined;
   /** Returns the names of one or more masters whose API server is ready. */
@@ -54,12 +52,10 @@ export interface Controls {
 
 /** Makes the runs of a stage. */
 export function nodeByNode(rollout: Rollout, controls: Controls): Procedure {
-  const { checkSeconds, onlyNode } = controls;
+  const { checkSeconds, drainSeconds } = controls;
   const { preparations = [] } = rollout;
   const runs = rollout.runs.filter(({ nodes }) => nodes.length > 0).map((run) =>
-    run.drain === "itself"
-      ? { ...run, parameters: { ...run.parameters, ...drainValues(controls) } }
-      : run
+    run.drain === "itself" ? { ...run, parameters: { ...run.parameters, drainSeconds } } : run
   );
   const has = (...kinds: RolloutRun["drain"][]): boolean =>
     runs.some(({ drain }) => kinds.includes(drain));
@@ -74,12 +70,11 @@ export function nodeByNode(rollout: Rollout, controls: Controls): Procedure {
     ],
     scripts: [
       ...scriptsIn([...preparations, ...runs]),
-      ...scriptsOf([has("by-master") && "drain_nodes"], drainValues(controls)),
+      ...scriptsOf([has("by-master") && "drain_nodes"], { drainSeconds }),
       ...scriptsOf([has("by-master", "impossible") && "uncordon_nodes"]),
       ...checkSeconds === undefined ? [] : scriptsOf(["check_applications"], { checkSeconds }),
     ],
     drains: drained.flatMap(({ nodes, width = 1 }) => splitIntoBatches(nodes, width)),
-    onlyNode: drained.flatMap(({ nodes }) => nodes).find((node) => node === onlyNode),
     async run(sequence) {
       await runInOrder(sequence, preparations);
       const broken = runs.flatMap(({ drain, nodes }) => drain === "impossible" ? nodes : []);
@@ -90,11 +85,6 @@ export function nodeByNode(rollout: Rollout, controls: Controls): Procedure {
       for (const run of runs) await running.carryOut(run);
     },
   };
-}
-
-/** What `drain` in `cordon.sh` reads from `run.json`. */
-function drainValues({ drainSeconds, onlyNode }: Controls): ScriptValues {
-  return { drainSeconds, ...onlyNode !== undefined && { onlyNode } };
 }
 
 class RunningRollout {
@@ -145,10 +135,10 @@ class RunningRollout {
   }
 
   async #change(node: string, run: RolloutRun): Promise<void> {
-    const { sequence } = this;
+    const { sequence, controls: { drainSeconds } } = this;
     const start = (): Promise<NodeOutcome> => startRun(sequence.runs, run, node);
     const isDrained = run.drain === "by-master" && sequence.failed === undefined &&
-      await (await this.#findCoordinators()).drain(node, drainValues(this.controls));
+      await (await this.#findCoordinators()).drain(node, { drainSeconds });
     // A node that has lost its pods finishes its turn, even if another one has failed in the meantime.
     if (isDrained) sequence.add(await start());
     else await sequence.attempt(node, start);

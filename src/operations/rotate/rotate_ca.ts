@@ -1,3 +1,4 @@
+import { certificateDetails, splitCertificates } from "../../assets/pki/certificate_details.ts";
 import { CAAssets } from "../../assets/rotate_cas.ts";
 import type { RotationState } from "../../assets/rotate_shared_keys.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
@@ -8,13 +9,14 @@ import { blameUnreachable } from "../../cluster/preconditions.ts";
 import { required } from "../../cluster/required_facts.ts";
 import { undefinedNodes } from "../../cluster/rules/node_rules.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
+import { hasJoinedItself } from "../../spec/autoscaling.ts";
 import { nodePaths } from "../../spec/node_paths.ts";
 import type { Operation } from "../plan.ts";
 import { renewalRuns } from "../renew/renew_certificates.ts";
 import type { Run } from "../stage_runs.ts";
 import { lostWayBack } from "../upgrade/last_upgrade.ts";
 import { rotate, type RotationDescription } from "./rotate_shared_key.ts";
-import { linesIf, quoteAll } from "../../text.ts";
+import { linesIf, listNames, quoteAll } from "../../text.ts";
 import { PreconditionError } from "../../errors.ts";
 import { parseControlPlaneFlags } from "../../cluster/facts/control_plane_flags.ts";
 
@@ -36,8 +38,10 @@ export function rotateCA(finish: boolean): Operation {
         () => assertOwnSigningCA(cluster),
       ),
     async describe(cas, cluster) {
+      const state = await cas.state();
+      if (finish && state !== "only") await assertNoOldJoinedWorkers(cluster, state);
       const described = describe(
-        await cas.state(),
+        state,
         finish,
         cluster.spec.definition.autoscaling !== undefined,
       );
@@ -80,7 +84,7 @@ function describe(
               "Workers that joined with older user data leave the cluster. Replace their machines first.",
             ]
             : []),
-          "Most pods trust the old CA until they restart. Restart yours soon.",
+          "Restart the pods that are older than the new CA. Until then, hakube gives no API server a new certificate.",
         ]
         : ["Certificates from the old CAs stay valid until you run this again with --finish."]),
     ],
@@ -101,6 +105,38 @@ async function noteOtherNodes(cluster: LiveCluster): Promise<string[]> {
       quoteAll(names)
     }`,
   ]);
+}
+
+/**
+ * A worker that has joined by itself trusts only the CAs in its user data.
+ * @throws PreconditionError if one that still works is older than the new CA
+ */
+async function assertNoOldJoinedWorkers(
+  cluster: LiveCluster,
+  state: RotationState | undefined,
+): Promise<void> {
+  const { spec: { definition, cas }, assets } = cluster;
+  if (definition.autoscaling === undefined) return;
+  const files = await Promise.all(cas.map(({ certificatePath }) => assets.read(certificatePath)));
+  const starts = files.flatMap((bytes) => splitCertificates(new TextDecoder().decode(bytes)))
+    .map((pem) => certificateDetails(pem).notBefore.getTime());
+  const newSince = state === undefined ? Infinity : Math.max(...starts);
+  const old = required((await observe(cluster, { kubernetesNodes })).kubernetesNodes)
+    .filter(({ name, ready, createdAt }) =>
+      hasJoinedItself(definition, name) && ready !== "Unknown" &&
+      (createdAt?.getTime() ?? 0) < newSince
+    ).map(({ name }) => name);
+  if (old.length === 0) return;
+  throw new PreconditionError(
+    `removing the old CAs would lock out the workers that joined with older user data: ${
+      listNames(old, 10)
+    }`,
+    [
+      ...linesIf([state !== "used", "first create the new CAs: hakube rotate ca DEFINITION"]),
+      "then replace their machines, with new user data: hakube user-data DEFINITION",
+      "or delete their machines, and then their nodes: kubectl delete node NAME",
+    ],
+  );
 }
 
 /** Renews the certificates on one master after another, then those of all kubelets. */

@@ -1,7 +1,9 @@
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
 import { type Outlook, outlookSchema, readOutlook } from "../../cluster/outlook.ts";
+import { readAgainHint } from "../../cluster/required_facts.ts";
 import { minorVersion } from "../../definition/version.ts";
 import { quote } from "../../text.ts";
+import type { Risk } from "../risk.ts";
 import type { InstalledVersions } from "./installed_versions.ts";
 import type { UpgradePlan } from "./plan_upgrade.ts";
 
@@ -12,39 +14,56 @@ export const outlookFields = {
   ),
 };
 
-/** Warns about APIs and charts that the new version breaks. It refuses nothing, because a request may be from a client that is gone. */
+/** What the new version of Kubernetes breaks. */
+interface Breakage {
+  readonly fields: { readonly outlook?: Outlook };
+  readonly notes: readonly string[];
+  readonly risks: readonly Risk[];
+}
+
+/** Finds the APIs and charts that the new version breaks. The user decides, because a request may be from a client that is gone. */
 export async function lookAhead(
   cluster: LiveCluster,
   { nodes }: InstalledVersions,
   { masters }: UpgradePlan,
-): Promise<{ readonly fields: { readonly outlook?: Outlook }; readonly notes: readonly string[] }> {
+): Promise<Breakage> {
   const { kubernetesVersion: version } = cluster.spec.definition;
-  const changesApi = nodes.some(({ node, apiServer }) =>
-    apiServer !== version && masters.some((one) => one.node === node.nodeName)
-  );
-  if (!changesApi) return { fields: {}, notes: [] };
+  const before = nodes.filter(({ node }) => masters.some((one) => one.node === node.nodeName))
+    .map(({ apiServer }) => apiServer).filter((one) => one !== version);
+  if (before.length === 0) return { fields: {}, notes: [], risks: [] };
   const outlook = await readOutlook(cluster);
-  const section = (heading: string, lines: readonly string[]): string[] =>
-    lines.length === 0 ? [] : [heading, ...lines.map((line) => `  ${line}`)];
-  const notes = [
-    ...section(
-      `warning: Kubernetes ${minorVersion(version)} no longer has these APIs:`,
-      outlook.removedApis.map(({ apiVersion, resource, addon }) =>
-        `${apiVersion} ${resource}: ${
-          addon === undefined ? "a client has asked for it" : `the add-on ${addon} has it`
-        }`
-      ),
-    ),
-    ...section(
+  const minor = minorVersion(version);
+  const charts = outlook.excludingCharts.map(({ namespace, release, kubeVersion }) =>
+    `  ${namespace}/${release}: kubeVersion ${quote(kubeVersion)}`
+  );
+  return {
+    fields: { outlook },
+    notes: charts.length === 0 ? [] : [
       `warning: the installed charts of these releases do not allow Kubernetes ${version}:`,
-      outlook.excludingCharts.map(({ namespace, release, kubeVersion }) =>
-        `${namespace}/${release}: kubeVersion ${quote(kubeVersion)}`
-      ),
+      ...charts,
+    ],
+    // A patch release removes no API.
+    risks: before.every((one) => one.startsWith(`${minor}.`)) ? [] : apiRisks(outlook, minor),
+  };
+}
+
+function apiRisks({ removedApis, unread }: Outlook, minor: string): Risk[] {
+  const risks: Risk[] = [{
+    kind: "removed-apis",
+    problem: `Kubernetes ${minor} no longer has these APIs, which are in use`,
+    names: removedApis.map(({ apiVersion, resource, addon }) =>
+      `${apiVersion} ${resource} (${addon === undefined ? "a client" : `add-on ${addon}`})`
     ),
-    ...section(
-      "warning: hakube cannot say all that the new version breaks, because it could not read:",
-      outlook.unread,
-    ),
-  ];
-  return { fields: { outlook }, notes };
+    question: "Upgrade anyway, even if the programs that use them stop working?",
+    hints: [
+      "first update these clients and add-ons; to change only the add-ons: hakube apply --skip-upgrade DEFINITION",
+      "an API server remembers a request until it restarts, even if the client is gone",
+    ],
+  }, {
+    kind: "removed-apis",
+    problem: `hakube cannot say what Kubernetes ${minor} breaks, because it could not read`,
+    names: unread,
+    hints: [readAgainHint],
+  }];
+  return risks.filter(({ names }) => names.length > 0);
 }

@@ -19,7 +19,6 @@ import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
 import { clusterRenewalDays } from "../../spec/certificate_specs.ts";
 import type { ClusterSpec } from "../../spec/spec.ts";
 import { linesIf } from "../../text.ts";
-import { withDrainForecast } from "../drain_forecast.ts";
 import type { PreflightChoices } from "../install/check_machines.ts";
 import { leftOutHint } from "../install/install_plan.ts";
 import { ask, type Operation, type Plan } from "../plan.ts";
@@ -88,7 +87,7 @@ async function makePlan(cluster: LiveCluster, request: UpgradeRequest): Promise<
   if (changesSettings || changesVersions(differences)) assertSameAddress(settings, spec);
   const { fields, ...planned } = await planTasks(situation);
   const hints = [...remainingHint(remaining), ...leftOut];
-  return await withDrainForecast(cluster, {
+  return {
     ...planned,
     document: {
       ...upgradeFields(
@@ -105,7 +104,7 @@ async function makePlan(cluster: LiveCluster, request: UpgradeRequest): Promise<
     confirmation,
     ...changesSettings && { correctRecord: () => correctSettings(situation) },
     nextSteps: () => hints,
-  });
+  };
 }
 
 /** The tasks of an upgrade: the new versions, what they need before, and what finishes them. */

@@ -37,7 +37,8 @@ export function upgradeRuns(
   return [
     {
       ...etcdRun(etcd.filter(({ node }) => !includes(masters, node)), drainSeconds),
-      inputs: async (name) => ({ ...await inputs(name), withEtcd: true, renews: true }),
+      parameters: { drainSeconds, renews: true },
+      inputs: async (name) => ({ ...await inputs(name), withEtcd: true }),
     },
     { ...nodeRun(masters), drain: "itself" },
     { ...nodeRun(workers.flat()), drain: "by-master", width: workers[0]?.length },

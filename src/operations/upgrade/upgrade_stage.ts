@@ -63,7 +63,7 @@ export function upgradeStage(cluster: LiveCluster, plan: UpgradePlan, scope: Upg
     preparations: definition.pack ? [] : [downloadRun(plan)],
     runs: upgradeRuns(plan, pace.drainSeconds, inputs),
     interrupted: [...drainedNodes(versions), ...interruptedMasters(versions, target)],
-  }, controlsOf(cluster, pace, observed.kubernetesNodes));
+  }, controlsOf(cluster, pace));
   return {
     title: "upgrade, one node after another",
     alsoNeeds: [upgradeWork(cluster, scope)],
@@ -110,7 +110,7 @@ export function etcdSettingsStage(
     details: [...snapshotLine(snapshot), ...describeUpgrade(plan)],
     runs: nodeByNode(
       { runs: [etcdRun(plan.etcd, pace.drainSeconds)], interrupted },
-      controlsOf(cluster, pace, scope.observed.kubernetesNodes),
+      controlsOf(cluster, pace),
     ),
     document: () => upgradeFields(cluster.spec.definition.clusterName, plan, snapshot, true),
     before: async () => snapshot && await saveSnapshot(cluster, snapshot),

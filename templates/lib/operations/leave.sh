@@ -27,7 +27,7 @@ drain_node() {
   note_change
   if [ "$(decision force)" != yes ]; then
     end=$(in_seconds "$seconds")
-    evict_pods "$node" "$seconds" || fail_drain "$node" "$seconds" "$end"
+    empty_node "$node" "$seconds" || fail_drain "$node" "$seconds" "$end"
   # --force also evicts pods without a controller, which are then lost.
   elif ! evict_pods "$node" "$seconds" --force; then
     echo "deleting the pods that could not be evicted within $seconds s, because of --force: $(remaining_pods "$node")"

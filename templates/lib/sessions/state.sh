@@ -22,6 +22,8 @@
 #              ready HOST:PORT [PAUSE]      the answer of this API server to /readyz; the next request waits this many seconds
 #              workloads                    what decides whether a drain succeeds
 #              attachments                  the nodes to which volumes are attached
+#              old_ca                       since when this API server is confirmed by a CA that was removed
+#              pod_starts                   when the containers of each pod have started
 #              deprecated_apis              the old APIs that clients have asked this API server for
 #              charts                       the metadata of the charts that Helm has installed
 #              reboot_need                  why this node needs a reboot
@@ -74,7 +76,7 @@ main() {
   while read -r -t 120 -a words; do
     case ${words[0]:-} in
       etcd | master | status | in_effect | accepted | stored | pod_network | network_pods | certificates | versions | settings | adoption | keys | recovery | ready | workloads) "${words[@]}" ;;
-      attachments | deprecated_apis | charts | reboot_need | exits) "${words[@]}" ;;
+      attachments | old_ca | pod_starts | deprecated_apis | charts | reboot_need | exits) "${words[@]}" ;;
       quit) break ;;
       *) printf '{"error":"unknown request"}\n' ;;
     esac

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
 import { builtInPrograms } from "../../../src/assets/scripts/library.ts";
+import { parsePodStarts } from "../../../src/cluster/certificates/old_ca_pods.ts";
 import { findDrainRisks } from "../../../src/cluster/drains/drain_risks.ts";
 import { parseWorkloads } from "../../../src/cluster/drains/workloads.ts";
 import { stateAnswers } from "../../../src/cluster/facts/state_protocol.ts";
@@ -103,16 +104,18 @@ async function forecast(api: ApiSite): Promise<string[]> {
 Deno.test("drains fail where the forecast says so, and name their cause", async () => {
   await using api = await ApiSite.start("drain_nodes");
   await startPods(api);
+  await assertPodStartsAreListed(api);
   assert.deepEqual(await forecast(api), [
     "bare no-controller Pod/debug blocks",
     "guarded all-replicas Deployment/web",
-    "guarded disruption-budget PodDisruptionBudget/web blocks",
+    "guarded overridden-budget PodDisruptionBudget/web",
     "stuck single-replica Deployment/slow",
     "tolerant empty-dir Deployment/agent",
     "tolerant host-path Deployment/agent",
     "tolerant local-volume Pod/agent",
     "tolerant single-replica Deployment/agent",
-    "twice disruption-budget Deployment/queue blocks",
+    "twice overridden-budget PodDisruptionBudget/one",
+    "twice overridden-budget PodDisruptionBudget/two",
     "twice single-replica Deployment/queue",
   ]);
   const results = await Promise.all(nodes.map((name) => api.call("drain_nodes", `drain ${name}`)));
@@ -141,24 +144,45 @@ Deno.test("drains fail where the forecast says so, and name their cause", async 
   assert.match(twice, /more than one PodDisruptionBudget.*\ntwice could not be drained/);
   assert.match(stuck, /evicted, but have not terminated; .*: default\/slow-\S+\n/);
   assert.doesNotMatch(stuck, /PodDisruptionBudgets/);
-  await assertOnlyNodesEmpty(api);
+  await assertOnlyAgreedBudgetsYield(api);
 });
 
-/** As the only nodes for pods, they lose those that budgets protect. Pods without a controller still stop the drain. */
-async function assertOnlyNodesEmpty(api: ApiSite): Promise<void> {
-  const kubectl = (words: string) => api.shell(`bash /run/master.sh kubectl_admin ${words}`);
-  const empty = (node: string) => api.call("drain_nodes", `empty_only_node ${node} 4`);
-  // While a budget has a pod on another node, it holds.
-  await kubectl(
-    'run other --image=none --labels=app=web --overrides=\'{"spec":{"nodeName":"bare"}}\'',
-  );
-  const [held, twice, bare] = await Promise.all(["guarded", "twice", "bare"].map(empty));
-  assert.deepEqual([held?.code, twice?.code, bare?.code], [1, 0, 1], twice?.stdout);
-  assert.doesNotMatch(`${held?.stdout}${bare?.stdout}`, /deleting/);
+/** Pods without a controller still stop the drain, and so does each budget that the user has not agreed to. */
+async function assertOnlyAgreedBudgetsYield(api: ApiSite): Promise<void> {
+  const empty = async (overriddenBudgets: string, ...names: string[]) => {
+    const text = JSON.stringify({ overriddenBudgets }, null, 2);
+    await api.site.member.addFile("/run/hakube/bundle/run.json", new TextEncoder().encode(text));
+    return await Promise.all(names.map((name) => api.call("drain_nodes", `empty_node ${name} 4`)));
+  };
+  for (const held of await empty("default/one other/web default/we", "guarded", "twice", "bare")) {
+    assert.equal(held.code, 1, held.stdout);
+    assert.doesNotMatch(held.stdout, /deleting/);
+  }
+  const [guarded, twice] = await empty("default/one default/two default/web", "guarded", "twice");
+  assert.deepEqual([guarded?.code, twice?.code], [0, 0], `${guarded?.stdout}${twice?.stdout}`);
   assert.match(twice?.stdout ?? "", /despite their budgets, .*: default\/queue-\S+\n/);
-  await kubectl("delete pod other --force");
-  await kubectl("run unscheduled --image=none --labels=app=web");
-  const { code, stdout } = await empty("guarded");
-  assert.equal(code, 0, stdout);
-  assert.equal(stdout.match(/^pod\/web-\S+ deleted$/gm)?.length, 2, stdout);
+  assert.equal(guarded?.stdout.match(/^pod\/web-\S+ deleted$/gm)?.length, 2, guarded?.stdout);
+}
+
+async function assertPodStartsAreListed(api: ApiSite): Promise<void> {
+  const startedAt = "2026-01-02T03:04:05Z";
+  const status = { containerStatuses: [{ name: "main", state: { running: { startedAt } } }] };
+  const patched = await api.shell(
+    "bash /run/master.sh kubectl_admin patch pod debug --subresource=status " +
+      `--patch='${JSON.stringify({ status })}'`,
+  );
+  assert.equal(patched.code, 0, patched.stdout);
+  const ask = async (request: string): Promise<string> => {
+    const { stdout } = await api.shell(`source <(sed '$d' /run/state.sh); ${request}`);
+    return atob(Object.values<string>(JSON.parse(stdout)).join());
+  };
+  assert.deepEqual(parsePodStarts(await ask("pod_starts")), [
+    { namespace: "default", name: "debug", startedAt: new Date(startedAt) },
+  ]);
+  assert.equal(await ask("old_ca"), "");
+  const pki = "/etc/kubernetes/pki";
+  await api.shell(`cat ${pki}/ca.crt >>${pki}/apiserver.crt`);
+  assert.equal(await ask("old_ca"), "");
+  await api.shell(`cat ${pki}/front-proxy-ca.crt >>${pki}/apiserver.crt`);
+  assert.match(await ask("old_ca"), /^\d{10}\n$/);
 }

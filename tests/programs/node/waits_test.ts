@@ -65,7 +65,7 @@ const ownWaits: Readonly<Record<string, string>> = {
   test_from_all_pods: "its job is to report what does not work, after a minute at most",
   upgrade_when_crds_are_ready: "it only repeats a request that the API has refused",
   wait_until_ready: "it looks for exits as wait_for does",
-  empty_only_node: "it repeats an eviction that a disruption budget has refused",
+  empty_node: "it repeats an eviction that a disruption budget has refused",
   join_etcd: "it waits for other masters, and its wait for the own member ends it",
   keeps_network_pods: "it ends at the first pod that is not ready",
   kubelet_service: "it waits for ten seconds at most",

@@ -102,7 +102,7 @@ Deno.test("reboot --if-needed skips only nodes that say that they need none", as
   await run(cluster, "reboot --if-needed", refused);
 });
 
-Deno.test("the plan names removed APIs, and charts that exclude the release", async () => {
+Deno.test("an upgrade that removes an API in use needs consent, and names excluding charts", async () => {
   const cluster = await before("1.37.3", {
     addons: [{
       name: "shop",
@@ -127,13 +127,26 @@ Deno.test("the plan names removed APIs, and charts that exclude the release", as
       objects: "",
     },
   };
+  assert.match(await run(cluster, "upgrade --yes", refused), /could not read: the metrics of m1/);
+  lines.m1 = "complete";
   for (const command of ["upgrade", "apply"]) {
-    const plan = await run(cluster, `${command} --dry-run`);
-    assert.match(
-      plan,
-      /ipaddresses: a client.*\n.*VolumeAttributesClass: the add-on shop.*\n.*\n.*web.old: kubeVersion "< 1.37.0-0"\n.*\n +the metrics of m1/,
-    );
+    for (const option of ["--dry-run", "--yes", "--yes --override-budgets"]) {
+      assert.match(
+        await run(cluster, `${command} ${option}`, exitCodes.usage),
+        /web.old: kubeVersion "< 1.37.0-0"\n[^]*ipaddresses \(a client\), .*VolumeAttributesClass \(add-on shop\)\n[^]*add --allow-removed-apis/,
+      );
+      assert.deepEqual(cluster.runs, []);
+    }
   }
+  await run(cluster, "apply --dry-run --skip-upgrade");
+  await run(cluster, "upgrade --yes --allow-removed-apis");
+  assert.equal(ran(cluster, "upgrade_node"), "m0,m1,m2,w0,w1");
+});
+
+Deno.test("a patch release removes no API, so it needs no metrics", async () => {
+  const cluster = await before("1.36.3");
+  cluster.answers = { deprecated_apis: { lines: "" } };
+  assert.doesNotMatch(await run(cluster, "upgrade --yes"), /could not read/);
 });
 
 Deno.test("a patch release goes back node by node, also after a failure", async () => {

@@ -153,6 +153,8 @@ export class SimulatedCluster extends Rig {
   changeAnswers: (answers: StateAnswers, name: string) => StateAnswers = (answers) => answers;
   /** The rules of the machines that have a firewall. */
   readonly firewalls = new Map<string, string[]>();
+  /** The revision of the data of etcd on each master. Default: 1. */
+  readonly etcdRevisions = new Map<string, number>();
   /** The snapshots in S3, by name. */
   readonly bucket = new Map<string, Uint8Array>();
   /** What a master sends when it takes a snapshot. */
@@ -521,7 +523,7 @@ export class SimulatedCluster extends Rig {
       const kept = this.upgradeSnapshots.get(name) ?? new Map();
       this.upgradeSnapshots.set(name, kept);
       return withUpgradeSnapshots(
-        snapshotProgram(this.bucket, this.snapshot),
+        snapshotProgram(this.bucket, this.snapshot, this.etcdRevisions.get(name) ?? 1),
         kept,
         this.fullDisks.has(name),
       );
@@ -790,6 +792,8 @@ export class SimulatedCluster extends Rig {
       },
       certificates: { files: [...certificates].map(([path, pem]) => ({ path, pem })) },
       workloads: { nodes: "complete", pods: "complete", budgets: "complete", volumes: "complete" },
+      old_ca: { since: "" },
+      pod_starts: { lines: "complete" },
       deprecated_apis: { lines: "complete" },
       attachments: { lines: "complete" },
       charts: { lines: "complete" },
@@ -825,13 +829,14 @@ function requestIn(bytes: Uint8Array): string {
 const snapshotProgram = (
   bucket: ReadonlyMap<string, Uint8Array>,
   snapshot: Uint8Array,
+  revision: number,
 ): Program => ({
   greeting: { hakube: "snapshot", protocol: 1 },
   answer: (bytes) => {
     const [request, configuration = ""] = new TextDecoder().decode(bytes).split(/\s/);
     if (request === "fetch") return Promise.resolve(fromBucket(bucket, atob(configuration)));
     if (request === "revision") {
-      return Promise.resolve({ pieces: [{ answer: "revision", revision: "1" }] });
+      return Promise.resolve({ pieces: [{ answer: "revision", revision: `${revision}` }] });
     }
     const Status = { header: { cluster_id: "1" }, version: "3.6.14" };
     const taken = {

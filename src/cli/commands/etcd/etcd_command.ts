@@ -162,6 +162,7 @@ function addRecover(etcd: ParentCommand, context: CommandContext): void {
       "confirm that these unreachable masters are switched off or wiped, and will not return " +
         "with their old data",
     )
+    .option("--discard-newer-data", "use this master even if another one has newer data")
     .option("--take-over", takeOver)
     .addHelpText("after", example("hakube etcd recover master1 --confirm prod"))
     .action((path, master, { takeOver = false }, command) =>

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # the values come from the node's script
 # Drains a node for an upgrade or a reboot, and makes it schedulable again afterwards. Pods are evicted as fast
 # as their PodDisruptionBudgets allow. In between, the annotation hakube/upgrade records whether the node was
-# already cordoned. `onlyNode` in run.json names the node for applications, if the cluster has no other one.
+# already cordoned.
 
 use operations/parts/pods.sh
 
@@ -30,7 +30,7 @@ is_drained() { # NODE
 }
 
 drain() { # NODE
-  local mark unschedulable seconds end failure evict=evict_pods
+  local mark unschedulable seconds end failure
   mark=$(node_field "$1" .metadata.annotations.hakube/upgrade)
   unschedulable=$(node_field "$1" .spec.unschedulable)
   if [ -z "$mark" ]; then
@@ -40,8 +40,7 @@ drain() { # NODE
   kubectl_admin cordon "$1"
   seconds=$(decision drainSeconds)
   end=$(in_seconds "$seconds")
-  if [ "$(decision onlyNode)" = "$1" ]; then evict=empty_only_node; fi
-  if $evict "$1" "$seconds"; then
+  if empty_node "$1" "$seconds"; then
     mkdir -p "$bundle/drained"
     touch "$bundle/drained/$1"
     return 0

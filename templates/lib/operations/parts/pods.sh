@@ -44,17 +44,20 @@ remaining_pods() { # NODE
   echo "pods still on $1: $(words "${pods:-none}")"
 }
 
-# Empties the only node for applications. A budget would wait for ever there, because new pods find no node. Evictions
-# come first, so that operators can react, and pods that tolerate the taints of other nodes can move.
-empty_only_node() { # NODE SECONDS
+# Evicts the pods of a node. Then it deletes those that only the budgets in `overriddenBudgets` of run.json hold back,
+# because the user has agreed to that. Evictions come first, so that operators can react, and other pods can move.
+empty_node() { # NODE SECONDS
   local end round=$(($2 < 10 ? $2 : 10))
+  if [ -z "$(decision overriddenBudgets)" ]; then
+    evict_pods "$1" "$2"
+    return
+  fi
   end=$(in_seconds "$2")
   until may_fail evict_pods "$1" $round; do
     has_no_pods "$1" unmanaged || return
-    if has_only_stranded_budgets "$1"; then
-      # A pod that still terminates may need one that a budget protects, for example for its storage.
-      needs=kube-apiserver wait_for $((end - $(in_seconds 0))) 'the evicted pods to terminate' has_no_pods "$1" terminating || return
-      echo "deleting the remaining pods despite their budgets, because no other node takes them; $(remaining_pods "$1")" >&2
+    # A pod that still terminates may need one that a budget protects, for example for its storage.
+    if has_no_pods "$1" terminating && may_delete_all_pods "$1"; then
+      echo "deleting the remaining pods despite their budgets, as you have agreed; $(remaining_pods "$1")" >&2
       evict_pods "$1" "$2" --disable-eviction
       return
     fi
@@ -68,17 +71,18 @@ has_no_pods() { # NODE KIND
   pods=$(pods_to_evict "$1" "$2") && [ -z "$pods" ]
 }
 
-# Fails if a budget has pods on this node and on another one. Its pods can move, so it holds.
-has_only_stranded_budgets() { # NODE
-  local budgets evicted namespace selector here elsewhere
-  budgets=$(budget_selectors) && evicted=$(pods_to_evict "$1") || return
-  if [ -z "$budgets" ]; then return 0; fi
-  while read -r namespace _ _ selector; do
-    here=$(selected_pods "$namespace" "$selector" "spec.nodeName=$1") || return
-    if ! grep --quiet --line-regexp --fixed-strings "$here" <<<"${evicted:--}"; then continue; fi
-    elsewhere=$(selected_pods "$namespace" "$selector" "spec.nodeName!=$1,spec.nodeName!=,status.phase!=Succeeded,status.phase!=Failed") || return
-    if [ -n "$elsewhere" ]; then return 1; fi
+# Fails unless each remaining pod has a budget that may be overridden, and none that holds.
+may_delete_all_pods() { # NODE
+  local agreed budgets pods pod namespace name selector selected overridden='' kept=''
+  agreed=$(decision overriddenBudgets)
+  pods=$(pods_to_evict "$1") && budgets=$(budget_selectors) && [ -n "$budgets" ] || return
+  while read -r namespace name _ selector; do
+    selected=$(selected_pods "$namespace" "$selector" "spec.nodeName=$1") || return
+    if [[ " $agreed " == *" $namespace/$name "* ]]; then overridden+=" $(words "$selected") "; else kept+=" $(words "$selected") "; fi
   done <<<"$budgets"
+  for pod in $pods; do
+    [[ $overridden == *" $pod "* && $kept != *" $pod "* ]] || return
+  done
 }
 
 # Prints the pods of a budget, as NAMESPACE/NAME.

@@ -15,6 +15,19 @@ attachments() {
     '{.metadata.name}{"\t"}{.spec.source.persistentVolumeName}{"\t"}{.spec.nodeName}{"\t"}{.status.attached}'
 }
 
+# The requests `old_ca` and `pod_starts`: which pods need the certificate in which a removed CA confirms the new one.
+old_ca() { answer since old_ca_confirmed_since; }
+
+old_ca_confirmed_since() {
+  local certificate=/etc/kubernetes/pki/apiserver.crt others
+  others=$(sed '1,/-END CERTIFICATE-/d' $certificate) || return
+  [[ $(</etc/kubernetes/pki/ca.crt) == *"$others"* ]] || stat --format=%Y $certificate
+}
+
+pod_starts() {
+  answer lines list_objects pods '{.metadata.namespace}{"\t"}{.metadata.name}{"\t"}{.status.conditions[?(@.type=="Ready")].status}{"\t"}{.metadata.deletionTimestamp}{"\t"}{.spec.volumes[*].projected.sources[*].configMap.name}{"\t"}{.status.containerStatuses[*].state.running.startedAt} {.status.initContainerStatuses[*].state.running.startedAt}'
+}
+
 # The last line shows that the list is complete, because it may be empty.
 list_objects() { # RESOURCE JSONPATH
   kubectl_admin get "$1" --all-namespaces --output="jsonpath={range .items[*]}$2{\"\\n\"}{end}" && echo complete

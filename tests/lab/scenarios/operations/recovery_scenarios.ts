@@ -7,7 +7,8 @@ import { killAtStep, measureSeconds, onEach } from "./running_cluster.ts";
 import type { AddMetric } from "../../runner/lab_results.ts";
 import type { Scenario } from "./scenario.ts";
 
-const recover = ["etcd", "recover", "m0", "--confirm", "lab"];
+// The members that are killed may be a write ahead of m0.
+const recover = ["etcd", "recover", "m0", "--confirm", "lab", "--discard-newer-data"];
 
 /** Tests that a recovery never leaves two etcd clusters. */
 export const recoveryScenarios: readonly Scenario[] = [

@@ -83,10 +83,11 @@ async function assertDrainFails(admin: Administrator): Promise<void> {
   await admin.apply(protectedPod);
   await until(60, "the protected pod", async () => {
     const { stdout } = await admin.kubectl("get", "pod", "protected", "--no-headers");
-    return / Running /.test(stdout) ? undefined : stdout;
+    return / 1\/1 +Running /.test(stdout) ? undefined : stdout;
   });
   const args = ["reset", "w1", "--yes", "--drain-timeout", "5"];
-  const { stderr } = await admin.fail(6, ...args);
+  assert.match((await admin.fail(2, ...args)).stderr, /Budgets: default\/protected\n/);
+  const { stderr } = await admin.fail(6, ...args, "--override-budgets");
   assert.match(stderr, /default\/protected/);
   assert.match(stderr, /kubectl uncordon w1/);
   await expectSuccess(admin.kubectl("uncordon", "w1"));

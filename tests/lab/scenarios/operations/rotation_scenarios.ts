@@ -58,6 +58,10 @@ async function rotateCAs(admin: Administrator, addMetric: AddMetric): Promise<vo
   await createSecrets(admin);
   await keepOldCertificates(admin);
   const kubeconfig = `${admin.directory}/kubeconfig`;
+  await admin.apply(oldPod);
+  await expectSuccess(
+    admin.kubectl("wait", "pod/old-ca", "--for=condition=Ready", "--timeout=60s"),
+  );
   // Until the old CAs are removed, this client only knows the old one.
   const oldClient = await SteadyClient.start(kubeconfig);
   await killAtStep(admin, "control-plane", ["rotate", "ca", "--yes"]);
@@ -77,6 +81,27 @@ async function rotateCAs(admin: Administrator, addMetric: AddMetric): Promise<vo
   assertNothingLost(report);
   assert.deepEqual(report.failed, []);
   await assertNothingToDo(admin);
+  await assertOldPodStopsRenewal(admin);
+}
+
+const oldPod = `
+apiVersion: v1
+kind: Pod
+metadata: { name: old-ca }
+spec:
+  terminationGracePeriodSeconds: 0
+  containers: [{ name: pause, image: "registry.k8s.io/pause:3.10.2" }]
+`;
+
+/** The pod has started before the rotation, so it knows only the old CA. */
+async function assertOldPodStopsRenewal(admin: Administrator): Promise<void> {
+  const renew = ["certs", "renew", "--force", "--dry-run"];
+  assert.match(
+    (await admin.fail(7, ...renew)).stderr,
+    /before hakube rotate ca: default\/old-ca\n/,
+  );
+  await expectSuccess(admin.kubectl("delete", "pod", "old-ca"));
+  await admin.succeed(...renew);
 }
 
 /** Copies certificates of the old CAs on m0: those of an administrator, of the etcd member and of the kubelet. */

@@ -17,7 +17,7 @@ export const singleNodeScenarios: readonly Scenario[] = [{
   id: "single-node",
   title: "Upgrade a single node from a CI job, and take that back from another clone",
   what:
-    "A job upgrades the only node by a minor release despite a PodDisruptionBudget, and its workspace is deleted. A " +
+    "A job upgrades the only node by a minor release with --override-budgets, and its workspace is deleted. A " +
     "person takes the upgrade back with the master's snapshot, and the plan names a volume that has moved. containerd " +
     "keeps its revision, until the definition names a newer one",
   build: [oldRelease.kubernetesVersion],
@@ -59,7 +59,10 @@ async function upgradeAndGoBack(addMetric: AddMetric): Promise<void> {
 
   await job.shell(cloneOrigin);
   await redefine(job, { kubernetesVersion: defaultKubernetes });
-  const upgrade = await measure("upgrade", job, "apply --render --yes");
+  const refused = await job.hakube("apply --render --yes");
+  assert.equal(refused.code, 2, refused.stderr);
+  assert.match(refused.stderr, /cannot keep these PodDisruptionBudgets: default\/web\n/);
+  const upgrade = await measure("upgrade", job, "apply --render --yes --override-budgets");
   assert.match(upgrade, /No other node takes the pods of m0[^]*default\/web cannot be kept/);
   await job.shell(`${pushAll}; rm -r ../cluster`);
   await assertState(admin, defaultKubernetes, "3");
@@ -84,7 +87,7 @@ async function upgradeAndGoBack(addMetric: AddMetric): Promise<void> {
 
   await redefine(person, { containerdVersion: "2.4.2-4" });
   assert.match(
-    await measure("new revision", person, "apply --render --yes"),
+    await measure("new revision", person, "apply --render --yes --override-budgets"),
     /m0: containerd 2\.4\.2-3 → 2\.4\.2-4/,
   );
   await assertState(admin, oldRelease.kubernetesVersion, "4");
