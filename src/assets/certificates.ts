@@ -1,5 +1,4 @@
 import { mapLimit } from "../concurrency.ts";
-import { certificateBlocks } from "../definition/certificates.ts";
 import { AssetsError } from "../errors.ts";
 import type { Ports } from "../ports.ts";
 import type { CAName, CASpec, CertificateSpec, ClusterSpec } from "../spec/spec.ts";
@@ -25,6 +24,7 @@ import {
   type SigningCA,
 } from "./pki/x509_certificates.ts";
 import type { SecretStore } from "./secret_store.ts";
+import { assertSeparateCAs, type CAFile, chainProblem } from "./trusted_cas.ts";
 
 /** A CA in the assets directory. */
 export interface StoredCA {
@@ -144,20 +144,39 @@ function caWarnings(
   return warnings;
 }
 
-/** The masters accept clients from each CA in the file. Only during a rotation is that intended. */
+/** A running cluster may have a chain, from an earlier release or from kubeadm. Only during a rotation is that intended. */
 async function chainWarnings(
-  { certificatePem }: StoredCA,
+  { certificatePem: pem }: StoredCA,
   spec: CASpec,
   writer: AssetWriter,
 ): Promise<string[]> {
-  const count = certificateBlocks(certificatePem).length;
-  if (count < 2 || await writer.kindOf(newSecretPath(spec.keyPath)) !== undefined) return [];
-  return [
-    `${
-      writer.fullPath(spec.certificatePath)
-    } has ${count} certificates, so anyone with a client certificate from any of these CAs, ` +
-    "or from a CA below them, can log in to the cluster, even as an administrator; keep only the first one",
-  ];
+  const problem = chainProblem({ spec, pem }, writer.directory);
+  if (problem === undefined || await isRotating(spec, writer)) return [];
+  return [`${problem}; keep only the first one`];
+}
+
+async function isRotating({ keyPath }: CASpec, writer: AssetWriter): Promise<boolean> {
+  return await writer.kindOf(newSecretPath(keyPath)) !== undefined;
+}
+
+/**
+ * Checks the CAs that the user has brought. What a running cluster already has must keep working.
+ * @throws AssetsError if they would let strangers in
+ */
+export async function assertNewCAs(
+  { byName }: StoredCAs,
+  { cas }: ClusterSpec,
+  secrets: SecretStore,
+): Promise<void> {
+  const all = cas.map((spec) => ({ spec, pem: byName.get(spec.name)?.certificatePem ?? "" }));
+  const added: CAFile[] = [];
+  for (const file of all) {
+    const path = file.spec.certificatePath;
+    const isInUse = secrets.state.cluster !== undefined &&
+      (!secrets.wasRendered(path) || secrets.isUnchanged(path, file.pem));
+    if (!isInUse && !await isRotating(file.spec, secrets.writer)) added.push(file);
+  }
+  assertSeparateCAs(added, all, secrets.writer.directory);
 }
 
 function isoDate(date: Date): string {

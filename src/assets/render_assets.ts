@@ -29,7 +29,7 @@ import {
   readAssetsState,
 } from "./assets_state.ts";
 import { copyTree } from "./assets_tree.ts";
-import { ensureCAs, ensureLeafCertificates, type StoredCAs } from "./certificates.ts";
+import { assertNewCAs, ensureCAs, ensureLeafCertificates, type StoredCAs } from "./certificates.ts";
 import { timeForName } from "./cluster_record.ts";
 import { assertFixedSettings } from "./cluster_settings.ts";
 import { definitionDigest } from "./definition_digest.ts";
@@ -60,6 +60,8 @@ export interface RenderOptions {
   readonly overwriteScripts: boolean;
   /** Deletes files from earlier renders that the definition no longer needs. */
   readonly prune: boolean;
+  /** The CAs were just read from a running cluster, so it is too late to refuse them. */
+  readonly hasRunningCAs?: boolean;
   /** Called after each file. */
   readonly onProgress?: (done: number, total: number) => void;
 }
@@ -116,7 +118,7 @@ export async function renderAssets(
   const secrets = new SecretStore(writer, replaced.state, isShared);
   // This finds every problem with existing secrets, so it must not write anything yet.
   const { result: permanent, release } = await writer.hold(() =>
-    ensurePermanentSecrets(spec, secrets, ports)
+    ensurePermanentSecrets(spec, secrets, ports, options)
   );
   await storeConvertedRecord(replaced.state, directory, files, spec.definition);
   const restricted = await restrictPermissions(files, directory, inventory);
@@ -201,9 +203,11 @@ async function ensurePermanentSecrets(
   spec: ClusterSpec,
   secrets: SecretStore,
   ports: Pick<Ports, "clock" | "random">,
+  { hasRunningCAs }: RenderOptions,
 ): Promise<PermanentSecrets> {
   await ensureSharedSecrets(secrets, ports.random);
   const cas = await ensureCAs(secrets, spec, ports);
+  if (!hasRunningCAs) await assertNewCAs(cas, spec, secrets);
   if (spec.definition.pack !== undefined) await ensureMirrorSecrets(secrets, ports);
   const sshKeys = await mapLimit(
     spec.nodes,

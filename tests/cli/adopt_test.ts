@@ -136,3 +136,13 @@ Deno.test("adopt accepts a flag of etcd if the definition has the same value", a
     assert.equal(stderr.includes("setting --quota-backend-bytes"), isRefused, stderr);
   }
 });
+
+Deno.test("adopt takes over a cluster whose CA file has a chain", async () => {
+  const cluster = await adoptableCluster();
+  const keys = cluster.answers.keys ?? assert.fail();
+  Object.assign(keys, {
+    frontProxyCA: `${valueAt(keys, ["frontProxyCA"])}${valueAt(keys, ["etcdCA"])}`,
+  });
+  const { code, stderr } = await cluster.run([...adopt, "--yes"], {});
+  assert.equal(code, 0, stderr);
+});

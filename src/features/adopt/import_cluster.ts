@@ -121,7 +121,11 @@ async function completeAssets(
   { assetsDir: directory, ports, startedBy }: ImportRequest,
 ): Promise<void> {
   const renderScript = await assetScripts(spec, ports.files);
-  await renderAssets(spec, renderScript, directory, ports, { ...keepSecrets, prune: true });
+  await renderAssets(spec, renderScript, directory, ports, {
+    ...keepSecrets,
+    prune: true,
+    hasRunningCAs: true,
+  });
   const { manifest } = await readAssetsState(ports.files, directory);
   await writeClusterRecord(ports, directory, {
     clusterName: spec.definition.clusterName,

@@ -74,7 +74,7 @@ export async function writeRecoveredAssets(
   await ports.files.makeDirectory(directory, directoryMode);
   const copy = await writeSources(recovered, directory, ports);
   const scripts = await assetScripts(spec, ports.files);
-  await renderAssets(spec, scripts, directory, ports, keepSecrets);
+  await renderAssets(spec, scripts, directory, ports, { ...keepSecrets, hasRunningCAs: true });
   await amendRecord(ports, directory, () => ({ recovery: "snapshot" }));
   return copy && join(directory, copy);
 }

@@ -1,5 +1,6 @@
 import type { CheckedAssets } from "../../assets/check_assets.ts";
 import { sha256 } from "../../assets/digest.ts";
+import { assertSeparateCAs } from "../../assets/trusted_cas.ts";
 import {
   allNodes,
   type ClusterDefinition,
@@ -274,6 +275,7 @@ export async function planForNodes(
       definition.masters.some(({ nodeName }) => nodeName === name)
     ),
   );
+  if (bootstrap.etcd === "new") await assertOwnCAs(spec, assets);
   for (const [name, { greeting: { run }, hasSkippedWait }] of connected.nodes) {
     if (run === null || hasSkippedWait) continue;
     if (sha256(await assets.script(name)) !== run.scriptSha256) {
@@ -293,4 +295,15 @@ function explainUnreachableMasters(
     if (!(error instanceof ConnectionError) || failures.length === 0) throw error;
     throw unreachableMastersError(error, failures);
   }
+}
+
+/** The assets may come from an earlier release, whose render only warned. */
+async function assertOwnCAs(
+  { cas }: ClusterSpec,
+  assets: CheckedAssets,
+): Promise<void> {
+  const files = await Promise.all(
+    cas.map(async (spec) => ({ spec, pem: await assets.readLine(spec.certificatePath) })),
+  );
+  assertSeparateCAs(files, files, assets.directory);
 }
