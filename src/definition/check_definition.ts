@@ -40,7 +40,7 @@ import type { ParsedDefinition } from "./parse_definition.ts";
 import { countFindings, invalidPaths, isOtherDocument, schemaFindings } from "./schema_findings.ts";
 import { whenApplied } from "./checks/when_applied.ts";
 import { checkAddonSources } from "./checks/check_addon_sources.ts";
-import { checkOldBooleans } from "./checks/check_old_booleans.ts";
+import { checkUnquotedTexts } from "./checks/check_unquoted_texts.ts";
 import { checkAddonDownloads } from "./checks/check_addon_downloads.ts";
 import { checkRecipients } from "./checks/check_recipients.ts";
 
@@ -84,8 +84,9 @@ export function checkDefinition(
     ...basic,
     ...checkSettings(shape.draft, definition, deps),
     ...(definition === undefined ? [] : checkRoomForPods(shape.draft)),
-    ...(definition && deps.examinesAddons ? checkAddonSources(definition, deps) : []),
-    ...checkOldBooleans(shape.draft, parsed),
+    ...(definition && deps.examinesAddons ? checkAddonSources(definition, deps) : [])
+      .map((finding) => whenApplied(finding, deps)),
+    ...checkUnquotedTexts(shape.draft, parsed, deps),
   ];
   // Warnings must not hide the errors.
   const chosen = findings.length > maxProblems && findings.some(isError)

@@ -56,7 +56,8 @@ class Converter {
     const [offset, end] = node.range;
     const place = { offset, length: end - offset };
     if (isScalar(node)) {
-      const source = node.type === "PLAIN" ? node.source : undefined;
+      const isQuoted = node.type !== "PLAIN" || node.tag === "tag:yaml.org,2002:str";
+      const source = isQuoted ? undefined : node.source;
       return { type: "string", ...place, value: this.#scalar(node), source };
     }
     if (depth > maxDepth) this.rejected ??= tooDeep(offset);

@@ -96,3 +96,11 @@ function findExcess(
   }
   return undefined;
 }
+
+/** Go's YAML library removes underscores, and then also accepts what Go accepts, such as `0X1F`. */
+export function isNumberInGo(text: string): boolean {
+  return /^[-+.\d]/.test(text) &&
+    /^[-+]?(0x[\da-f]+|0b[01]+|0o[0-7]+|(\.\d+|\d+(\.\d*)?)(e[-+]?\d+)?)$/i.test(
+      text.replaceAll("_", ""),
+    );
+}

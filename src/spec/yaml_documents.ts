@@ -1,5 +1,6 @@
 import { Document, visit } from "yaml";
 import type { JsonObject } from "../definition/cluster_definition.ts";
+import { isNumberInGo } from "../formats/yaml_syntax.ts";
 
 /**
  * Formats YAML for Kubernetes: block style, keys in the given order, no aliases, no folded lines.
@@ -48,12 +49,4 @@ function documentOf(value: unknown): Document {
     },
   });
   return document;
-}
-
-/** Go's YAML library removes underscores, and then also accepts what Go accepts, such as `0X1F`. */
-function isNumberInGo(text: string): boolean {
-  return /^[-+.\d]/.test(text) &&
-    /^[-+]?(0x[\da-f]+|0b[01]+|0o[0-7]+|(\.\d+|\d+(\.\d*)?)(e[-+]?\d+)?)$/i.test(
-      text.replaceAll("_", ""),
-    );
 }

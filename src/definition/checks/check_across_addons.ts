@@ -4,7 +4,7 @@ import { addressesInUse, findOverlap, parsePoolRange } from "../addons/address_p
 import { imagesIn } from "../addons/object_images.ts";
 import type { KubernetesObject } from "../addons/read_manifest.ts";
 import type { Addon, ClusterDefinition } from "../cluster_definition.ts";
-import { type FindingAt, warningAt } from "../finding.ts";
+import { errorAt, type FindingAt, warningAt } from "../finding.ts";
 import { fullImageName } from "../image_name.ts";
 import { type JsonPath, valueAt } from "../json_path.ts";
 
@@ -16,7 +16,7 @@ export interface ReadAddon {
   readonly objects: readonly KubernetesObject[];
 }
 
-/** Finds add-ons that do not fit the rest of the definition. Each can be on purpose, so these are warnings. */
+/** Finds add-ons that do not fit the rest of the definition. */
 export function checkAcrossAddons(
   definition: ClusterDefinition,
   addons: readonly ReadAddon[],
@@ -32,19 +32,15 @@ export function checkAcrossAddons(
 /** MetalLB does not check this itself: https://github.com/metallb/metallb/issues/364 */
 function checkPools(definition: ClusterDefinition, { path, objects }: ReadAddon): FindingAt[] {
   return objects.filter(({ kind }) => kind === "IPAddressPool")
+    .filter((pool) => valueAt(pool, ["spec", "autoAssign"]) !== false)
     .flatMap((pool) => valueAt(pool, ["spec", "addresses"]) ?? []).flatMap((text) => {
       const range = parsePoolRange(String(text));
       const taken = range && findOverlap(range, addressesInUse(definition));
       if (taken === undefined) return [];
       const message = `MetalLB's pool ${quote(text)} overlaps ${taken}, which the cluster uses`;
-      return [
-        warningAt(
-          path,
-          "pool-overlap",
-          message,
-          "choose unused addresses; otherwise a service can take this one",
-        ),
-      ];
+      const hint =
+        "choose unused addresses; if a service should ask for this one, add autoAssign: false to the pool";
+      return [errorAt(path, "pool-overlap", message, hint)];
     });
 }
 
@@ -52,11 +48,11 @@ function checkPools(definition: ClusterDefinition, { path, objects }: ReadAddon)
 function checkStrictArp({ kubeadm }: ClusterDefinition, addons: readonly ReadAddon[]): FindingAt[] {
   const path = ["kubeadm", "kubeProxyConfiguration"];
   const setting = (...keys: string[]): unknown => valueAt({ kubeadm }, [...path, ...keys]);
-  if (setting("mode") !== "ipvs" || setting("ipvs", "strictARP") === true) return [];
+  if (setting("mode") !== "ipvs" || typeof setting("ipvs", "strictARP") === "boolean") return [];
   if (!addons.some((one) => isProject(one, /metallb/))) return [];
   const message =
     "with IPVS but without strictARP, every node answers for the addresses of MetalLB";
-  return [warningAt([...path, "mode"], "strict-arp", message, 'add "ipvs": { "strictARP": true }')];
+  return [errorAt([...path, "mode"], "strict-arp", message, 'add "ipvs": { "strictARP": true }')];
 }
 
 function checkTraefik(
