@@ -7,7 +7,7 @@ import { writtenDefinition } from "../definition/written_definition.ts";
 import { AssetsError } from "../errors.ts";
 import { isObject } from "../json.ts";
 import { knownSettings } from "../spec/known_settings.ts";
-import { leafValidityHours } from "../spec/certificate_specs.ts";
+import { isUsableLifetime, lifetimeHint } from "../spec/certificate_specs.ts";
 import { initDocuments, usesKubeProxy } from "../spec/kubeadm_documents.ts";
 import { argumentValues } from "../spec/merged_settings.ts";
 import { nodePaths } from "../spec/node_paths.ts";
@@ -202,15 +202,13 @@ export function changesLifetime(record: RecordedSettings, spec: ClusterSpec): bo
     .some(({ name }) => name === lifetimeSetting);
 }
 
-/** `12m` are minutes, and not months. A running cluster would stop soon after it has got such certificates. */
+/** `certs renew` stores the lifetime too, although the checks of a definition only warn that command. */
 function assertUsableLifetime(record: RecordedSettings, spec: ClusterSpec): void {
-  if (leafValidityHours(spec.definition) >= 24 || !changesLifetime(record, spec)) return;
-  const period = valueAt(spec.definition, lifetimeSetting.split("."));
+  const period = valueAt(spec.definition, lifetimeSetting.split(".")) ?? undefined;
+  if (period === undefined || isUsableLifetime(period) || !changesLifetime(record, spec)) return;
   throw new AssetsError(
-    `with certificateValidityPeriod ${
-      formatSetting(period)
-    }, the running cluster would stop within a day`,
-    ["write the lifetime in hours: 8760h for one year, or 43800h for five"],
+    `the running cluster would stop with certificateValidityPeriod ${formatSetting(period)}`,
+    [lifetimeHint],
   );
 }
 

@@ -1,5 +1,6 @@
 import { clusterSettings, settingChanges } from "../assets/cluster_settings.ts";
 import type { SettingChange } from "../assets/compare_setting.ts";
+import { defaultEviction, defaultEvictionHard } from "../spec/kubelet_settings.ts";
 import type { ClusterSpec } from "../spec/spec.ts";
 
 /**
@@ -20,6 +21,8 @@ const earlierDefaults: ReadonlyMap<string, readonly (string | undefined)[]> = ne
     undefined,
     "/etc/kubernetes/pki/ca.crt",
   ]],
+  ...Object.keys(defaultEvictionHard)
+    .map((signal): [string, undefined[]] => [`kubelet.evictionHard.${signal}`, [undefined]]),
   ["kubelet.podPidsLimit", [undefined]],
   ["kubelet.shutdownGracePeriod", [undefined, "0s"]],
   ["kubelet.shutdownGracePeriodCriticalPods", [undefined, "0s"]],
@@ -39,7 +42,9 @@ export function isNewDefault(
 ): boolean {
   if (!earlierDefaults.get(name)?.some((value) => value === from)) return false;
   const { definition } = spec;
-  const kubeadm = { ...definition.kubeadm, clusterConfiguration: {}, kubeletConfiguration: {} };
+  // Some defaults exist only next to a setting of the user.
+  const kubeletConfiguration = defaultEviction(definition);
+  const kubeadm = { ...definition.kubeadm, clusterConfiguration: {}, kubeletConfiguration };
   const settings = clusterSettings({ ...spec, definition: { ...definition, kubeadm } });
   return !settingChanges({ settings }, spec).some((written) => written.name === name);
 }

@@ -22,6 +22,19 @@ export const durationPattern: RegExp = new RegExp(`^(?=\\d)${amounts.join("")}$`
 export const goDurationPattern: RegExp =
   /^[-+]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|ms|s|m|h))+)$/;
 
+/** Go counts nanoseconds in an int64, which ends after 292 years. */
+const goLimit = 2 ** 63;
+
+/** What a value needs so that a program in Go can use it as a duration. @returns undefined if it is one */
+export function expectedGoDuration(value: unknown): string | undefined {
+  if (typeof value !== "string" || !goDurationPattern.test(value)) {
+    return 'a duration such as "10s", "5m" or "24h"';
+  }
+  const length = durationIn("ns", value);
+  if (length > 0 && value.startsWith("-")) return "a duration of zero or more";
+  return length < goLimit ? undefined : 'a duration of at most "2562047h"';
+}
+
 /** Converts a duration that has one of these patterns. It ignores a sign, and anything that has no known unit. */
 export function durationIn(unit: TimeUnit, text: string): number {
   return text.matchAll(/(?<![\d.])([\d.]+)([nuµμm]?s|[mhd])/g).reduce(

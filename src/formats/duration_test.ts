@@ -1,5 +1,11 @@
-import { deepEqual, equal } from "node:assert/strict";
-import { durationIn, durationPattern, goDurationPattern, wholeSeconds } from "./duration.ts";
+import { deepEqual, equal, match, notEqual } from "node:assert/strict";
+import {
+  durationIn,
+  durationPattern,
+  expectedGoDuration,
+  goDurationPattern,
+  wholeSeconds,
+} from "./duration.ts";
 
 Deno.test("durationIn() adds all units", () => {
   equal(durationIn("h", "175200h"), 175200);
@@ -21,4 +27,16 @@ Deno.test("wholeSeconds() returns no fractions", () => {
 
 Deno.test("only hakube's own durations have days", () => {
   deepEqual([durationPattern.test("1d"), goDurationPattern.test("1d")], [true, false]);
+});
+
+Deno.test("expectedGoDuration() accepts what fits into a duration of Go, and is not negative", () => {
+  for (const text of ["0", "-0s", "1.5h", "2562047h47m16s", "9223372036s"]) {
+    equal(expectedGoDuration(text), undefined, text);
+  }
+  for (const text of ["2562048h", "2562047h48m", "9223372037s", `${"9".repeat(400)}ns`]) {
+    match(expectedGoDuration(text) ?? "", /at most/, text);
+  }
+  for (const value of ["7d", "60", "", 60, "-1s"]) {
+    notEqual(expectedGoDuration(value), undefined, `${value}`);
+  }
 });

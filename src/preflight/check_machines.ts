@@ -1,5 +1,6 @@
 import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
 import { contains } from "../definition/address.ts";
+import { valueAt } from "../definition/json_path.ts";
 import { compareVersions, minorVersion } from "../definition/version.ts";
 import { quoteForShell } from "../quote_for_shell.ts";
 import { findNetworkProvider } from "../spec/network/network_providers.ts";
@@ -164,12 +165,19 @@ const diskLimits: readonly {
   readonly path: string;
   readonly min: number;
   readonly recommended: number;
-  /** Below this, the kubelet starts no pods and evicts others, unless `evictionHard` is set. */
+  /** Below this, the kubelet starts no pods and evicts others, unless `evictionHard` has this signal. */
   readonly minPercent: number;
+  readonly signal?: string;
 }[] = [
   { path: "/var/lib/etcd", min: 1, recommended: 4, minPercent: 0 },
-  { path: "/var/lib/containerd", min: 2, recommended: 10, minPercent: 15 },
-  { path: "/var/lib/kubelet", min: 1, recommended: 2, minPercent: 10 },
+  {
+    path: "/var/lib/containerd",
+    min: 2,
+    recommended: 10,
+    minPercent: 15,
+    signal: "imagefs.available",
+  },
+  { path: "/var/lib/kubelet", min: 1, recommended: 2, minPercent: 10, signal: "nodefs.available" },
 ];
 
 /** Checks CPUs, memory, swap and disks. kubeadm requires the first two only on masters. */
@@ -220,7 +228,7 @@ function checkDisk(
   findings: NodeFindings,
 ): void {
   const id: CheckId = "disk-space";
-  const { evictionHard } = kubeadm.kubeletConfiguration;
+  const ownLimit = valueAt(kubeadm.kubeletConfiguration, ["evictionHard", limits.signal ?? ""]);
   const disk = profile.disks.find(({ path }) => path === limits.path);
   if (disk === undefined || disk.availableKB === null || disk.sizeKB === null) {
     findings.addSkipped(id, `no answer from df for ${limits.path}`);
@@ -230,7 +238,7 @@ function checkDisk(
   const percent = 100 * disk.availableKB / Math.max(1, disk.sizeKB);
   const message = `${free.toFixed(1)} GiB (${percent.toFixed(0)} %) free for ${limits.path}`;
   if (free < limits.min) findings.add(id, message, { needed: `${limits.min} GiB` });
-  else if (percent < limits.minPercent && evictionHard === undefined) {
+  else if (percent < limits.minPercent && !ownLimit) {
     const needed = `${limits.minPercent} %`;
     const hint =
       "free some space, or lower the limits with kubeadm.kubeletConfiguration.evictionHard";

@@ -1,5 +1,5 @@
 import type { ClusterDefinition, NodeDefinition } from "../definition/cluster_definition.ts";
-import { durationIn } from "../formats/duration.ts";
+import { durationIn, expectedGoDuration } from "../formats/duration.ts";
 import { assetPaths, type CASpec, type CertificateSpec } from "./spec.ts";
 
 const caValidityHours = 10 * 365 * 24;
@@ -9,6 +9,20 @@ const defaultLeafHours = 365 * 24;
 export function leafValidityHours({ kubeadm }: Pick<ClusterDefinition, "kubeadm">): number {
   return validityIn(kubeadm.clusterConfiguration);
 }
+
+/** No node renews its certificates by itself, so a shorter life would stop the cluster during a vacation. */
+export const minLifetimeDays = 30;
+
+/** Whether a cluster can live with this value of `certificateValidityPeriod`. `12m` are minutes, and not months. */
+export function isUsableLifetime(period: unknown): boolean {
+  return expectedGoDuration(period) === undefined &&
+    durationIn("s", `${period}`) >= minLifetimeDays * 86_400;
+}
+
+/** What to write instead of a lifetime that is not usable. */
+export const lifetimeHint: string = `write at least ${minLifetimeDays} days, in hours: "${
+  minLifetimeDays * 24
+}h", or "8760h" for one year`;
 
 /** Whether kubeadm's document in a cluster or a snapshot gives certificates the lifetime of the definition. */
 export function hasLifetime(

@@ -1,39 +1,71 @@
 import { tlsVersions } from "../definition/checks/check_flag_values.ts";
+import { writtenFlags } from "../definition/checks/written_names.ts";
 import type { ClusterDefinition, JsonObject } from "../definition/cluster_definition.ts";
 import { errorAt, type FindingAt, warningAt } from "../definition/finding.ts";
+import { canonicalFlag } from "../definition/flag_names.ts";
 import { type JsonPath, valueAt } from "../definition/json_path.ts";
 import type { Finding } from "../finding.ts";
 import { durationIn } from "../formats/duration.ts";
 import { isObject } from "../json.ts";
 import { listAlternatives, quote } from "../text.ts";
+import { ownKubeletSettings } from "./kubelet_settings.ts";
 import { mergeConfiguration } from "./merge_configuration.ts";
 
 /**
  * Finds settings with which a kubelet does not start, or lets strangers in. The rules are those of
  * `pkg/kubelet/apis/config/validation` and `pkg/kubelet/cm` in the source of Kubernetes.
  */
-export function checkKubeletSettings(
-  { kubeadm, masters, workers }: ClusterDefinition,
-): FindingAt[] {
-  const shared = kubeadm.kubeletConfiguration;
+export function checkKubeletSettings(definition: ClusterDefinition): FindingAt[] {
+  const { kubeadm, masters, workers } = definition;
+  const shared = mergeConfiguration({}, kubeadm.kubeletConfiguration);
   const nodes = Object.entries({ masters, workers }).flatMap(([role, list]) =>
-    list.map(({ kubeletConfiguration: own }, index) => ({
-      own,
-      path: [role, index, "kubeletConfiguration"],
-    }))
+    list.map((node, index) => ({ node, path: [role, index, "kubeletConfiguration"] }))
   );
-  const ofNodes = nodes.flatMap(({ own, path }) =>
-    own === undefined ? [] : findProblems(mergeConfiguration(shared, own)).map((problem) => {
-      const key = problem.keys.find((one) => one in own);
-      return key === undefined ? locate(sharedPath, shared, problem) : locate(path, own, problem);
-    })
-  );
+  const problemsOf = (settings: JsonObject): KubeletFinding[] =>
+    findProblems(settings).map((one) =>
+      mayBeReplaced(definition, one) ? { ...one, isWarning: true } : one
+    );
+  const ofNodes = nodes.flatMap(({ node, path }) => {
+    const own = node.kubeletConfiguration;
+    if (own === undefined) return [];
+    return problemsOf(mergeConfiguration(shared, ownKubeletSettings(definition, node)))
+      .map((problem) =>
+        problem.keys.some((key) => key in own)
+          ? locate(path, own, problem)
+          : locate(sharedPath, shared, problem)
+      );
+  });
   // A node may add what the shared settings lack, so these count alone only if a node has nothing else.
-  const ofShared = nodes.some(({ own }) => own === undefined) ? findProblems(shared) : [];
+  const ofShared = nodes.some(({ node }) => node.kubeletConfiguration === undefined)
+    ? problemsOf(shared)
+    : [];
   const all = [...ofShared.map((problem) => locate(sharedPath, shared, problem)), ...ofNodes];
   return [
     ...new Map(all.map((finding) => [`${finding.path} ${finding.message}`, finding])).values(),
   ];
+}
+
+/** The flags that replace a setting, or add what it needs. */
+const flagsFor: Readonly<Record<string, readonly string[]>> = {
+  cpuManagerPolicy: ["reserved-cpus", "kube-reserved", "system-reserved"],
+  memoryManagerPolicy: ["reserved-memory"],
+  evictionHard: ["eviction-hard"],
+  evictionSoft: ["eviction-soft", "eviction-soft-grace-period"],
+  kubeReserved: ["kube-reserved"],
+  systemReserved: ["system-reserved"],
+  imageMaximumGCAge: ["minimum-image-ttl-duration"],
+};
+
+/** Whether a flag or a patch can make the kubelet start nevertheless. Then the kubelet decides, in the rehearsal. */
+function mayBeReplaced(
+  definition: ClusterDefinition,
+  { keys, isReplaceable }: KubeletFinding,
+): boolean {
+  if (!isReplaceable) return false;
+  const { initConfiguration, joinConfiguration } = definition.kubeadm;
+  const flags = keys.flatMap((key) => flagsFor[key] ?? []);
+  return Boolean(initConfiguration["patches"] || joinConfiguration["patches"]) ||
+    writtenFlags(definition).some(({ name }) => flags.includes(canonicalFlag(name)));
 }
 
 const sharedPath: JsonPath = ["kubeadm", "kubeletConfiguration"];
@@ -43,6 +75,8 @@ interface KubeletFinding extends Finding {
   readonly keys: readonly string[];
   /** The kubelet runs, and some people want this. */
   readonly isWarning?: boolean;
+  /** Sites complete this setting with flags or patches. */
+  readonly isReplaceable?: boolean;
 }
 
 function locate(
@@ -74,28 +108,20 @@ function stops(keys: readonly string[], reason: string, hint: string): KubeletFi
   return [{ keys, message: `the kubelet does not start, because ${reason}`, hint }];
 }
 
-function asWarning(problem: KubeletFinding): KubeletFinding {
-  return { ...problem, isWarning: true };
+function replaceable(problem: KubeletFinding): KubeletFinding {
+  return { ...problem, isReplaceable: true };
 }
 
 function openAccess(settings: JsonObject): KubeletFinding[] {
   const hint = "remove it, and give rights for nodes/metrics or nodes/proxy with RBAC";
   const port = settings["readOnlyPort"];
-  const allowsAll = valueAt(settings, ["authorization", "mode"]) === "AlwaysAllow";
   const readOnly =
     `with readOnlyPort, everyone who reaches port ${port} can read all pods of a node`;
-  const anonymous = allowsAll
-    ? "with anonymous access and AlwaysAllow, everyone who reaches a node can run commands in all its pods"
-    : "with anonymous access, only RBAC keeps strangers away from the kubelets";
+  const anonymous = "with anonymous access, only RBAC keeps strangers away from the kubelets";
   return [
     ...port ? [{ keys: ["readOnlyPort"], message: readOnly, hint, isWarning: true }] : [],
     ...valueAt(settings, ["authentication", "anonymous", "enabled"]) === true
-      ? [{
-        keys: ["authentication", "authorization"],
-        message: anonymous,
-        hint,
-        isWarning: !allowsAll,
-      }]
+      ? [{ keys: ["authentication"], message: anonymous, hint, isWarning: true }]
       : [],
   ];
 }
@@ -134,7 +160,6 @@ function wrongLimits(settings: JsonObject): KubeletFinding[] {
   ];
 }
 
-/** A patch or a feature gate can change the result, so these are only warnings. */
 function wrongPeriods(settings: JsonObject): KubeletFinding[] {
   const [critical, total] = ["shutdownGracePeriodCriticalPods", "shutdownGracePeriod"];
   const [oldest, youngest] = ["imageMaximumGCAge", "imageMinimumGCAge"];
@@ -145,7 +170,7 @@ function wrongPeriods(settings: JsonObject): KubeletFinding[] {
       ? stops(
         [critical, total],
         `${critical} is longer than ${total}`,
-        `raise ${total}, which includes the time for critical pods`,
+        `write a longer ${total} next to it, which includes the time for critical pods`,
       )
       : [],
     ...seconds(oldest) > 0 && seconds(oldest) <= (seconds(youngest) || 120)
@@ -155,7 +180,7 @@ function wrongPeriods(settings: JsonObject): KubeletFinding[] {
         `raise ${oldest}, or lower ${youngest}, which is "2m" by default`,
       )
       : [],
-  ].map(asWarning);
+  ].map(replaceable);
 }
 
 const policies: Readonly<Record<string, readonly string[]>> = {
@@ -198,7 +223,6 @@ const knownNames: Readonly<Record<string, readonly string[]>> = {
   evictionSoft: signals,
 };
 
-/** A flag can replace these settings, and a newer kubelet may know more names, so these are only warnings. */
 function unknownNames(settings: JsonObject): KubeletFinding[] {
   const check = (key: string, name: unknown, known: readonly string[]): KubeletFinding[] =>
     !name || known.includes(`${name}`) ? [] : stops(
@@ -214,10 +238,10 @@ function unknownNames(settings: JsonObject): KubeletFinding[] {
       "NoSwap",
       "LimitedSwap",
     ]),
-  ].map(asWarning);
+  ].map(replaceable);
 }
 
-/** `parseThresholdStatement` in `pkg/kubelet/eviction`. A flag can replace the limits, so these are only warnings. */
+/** `parseThresholdStatement` in `pkg/kubelet/eviction`. */
 function wrongThresholds(settings: JsonObject): KubeletFinding[] {
   const isWrong = (limit: string): boolean =>
     limit.endsWith("%") ? parseFloat(limit) > 100 : parseFloat(limit) <= 0;
@@ -225,10 +249,9 @@ function wrongThresholds(settings: JsonObject): KubeletFinding[] {
   return ["evictionHard", "evictionSoft"].flatMap((key) =>
     Object.values(settings[key] ?? {}).map(String).filter(isWrong)
       .flatMap((limit) => stops([key], `${quote(limit)} in ${key} is out of range`, hint))
-  ).map(asWarning);
+  ).map(replaceable);
 }
 
-/** The reservations can also be flags of the kubelet, so these are only warnings. */
 function missingReservations(settings: JsonObject): KubeletFinding[] {
   const has = (...path: string[]): boolean => valueAt(settings, path) !== undefined;
   const hasCpus = has("reservedSystemCPUs") || has("kubeReserved", "cpu") ||
@@ -248,10 +271,10 @@ function missingReservations(settings: JsonObject): KubeletFinding[] {
         "add reservedMemory",
       )
       : [],
-  ].map(asWarning);
+  ].map(replaceable);
 }
 
-/** `ParseThresholdConfig` in `pkg/kubelet/eviction`. The periods can also be a flag, so this is only a warning. */
+/** `ParseThresholdConfig` in `pkg/kubelet/eviction`. */
 function missingGracePeriods(settings: JsonObject): KubeletFinding[] {
   return Object.entries(settings["evictionSoft"] ?? {})
     .filter(([signal, limit]) =>
@@ -265,7 +288,7 @@ function missingGracePeriods(settings: JsonObject): KubeletFinding[] {
         "add it to evictionSoftGracePeriod",
       )
     )
-    .map(asWarning);
+    .map(replaceable);
 }
 
 /** https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ */

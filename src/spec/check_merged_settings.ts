@@ -4,9 +4,10 @@ import { apiServerPort } from "../definition/endpoint.ts";
 import { errorAt, type FindingAt, warningAt } from "../definition/finding.ts";
 import { canonicalFlag } from "../definition/flag_names.ts";
 import { type JsonPath, valueAt } from "../definition/json_path.ts";
+import { expectedGoDuration } from "../formats/duration.ts";
 import { quote } from "../text.ts";
 import { hasApiServerFile } from "./api_server_files.ts";
-import { leafValidityHours } from "./certificate_specs.ts";
+import { isUsableLifetime, leafValidityHours, lifetimeHint } from "./certificate_specs.ts";
 import { checkExpiredKeys } from "./check_expired_keys.ts";
 import { checkHost } from "./check_host.ts";
 import { checkKubeletSettings } from "./check_kubelet_settings.ts";
@@ -15,6 +16,7 @@ import { checkVolumes } from "./check_volumes.ts";
 import { usesKubeProxy } from "./kubeadm_documents.ts";
 import { checkKubeletCertificate } from "./kubelet_certificates.ts";
 import { differsFromRequired, requiredKubeletFlags } from "./kubelet_flags.ts";
+import { defaultEvictionHard } from "./kubelet_settings.ts";
 import { type ApiServerSettings, apiServerSettings, argumentValues } from "./merged_settings.ts";
 import { findNetworkProvider } from "./network/network_providers.ts";
 import { checkHelm } from "./addons/check_helm.ts";
@@ -44,9 +46,11 @@ export function checkMergedSettings(definition: ClusterDefinition): FindingAt[] 
     ...checkServices(definition),
     ...checkKubeletAccess(definition),
     ...[firstKubelets, laterKubelets].flatMap((list) => checkOpeningFlags(definition, list)),
+    ...[firstKubelets, laterKubelets].flatMap((list) => checkEvictionFlag(definition, list)),
     ...checkKubeletSettings(definition),
     ...checkKubeletCertificate(definition),
-    ...checkValidity(definition),
+    ...["certificateValidityPeriod", "caCertificateValidityPeriod"]
+      .flatMap((key) => checkValidity(definition, key)),
     ...checkExpiredKeys(definition),
     ...checkHelm(definition),
     ...checkHost(definition),
@@ -254,14 +258,11 @@ function checkNodeRanges(definition: ClusterDefinition): FindingAt[] {
   const allocates = values("allocate-node-cidrs").every((value) => /^(1|t|true)$/i.test(value));
   if (allocates && !lacksController) return [];
   const name = allocates ? "controllers" : "allocate-node-cidrs";
-  // An adopted Cilium may have its own pool of addresses.
-  const report = network === "cilium" ? warningAt : errorAt;
-  return [report(
+  return harmful(
     findEntry(definition, controllerManager, name) ?? controllerManager,
-    "harmful-setting",
     `with this argument ${quote(name)}, nodes get no part of podNetworkCIDR for ${network}`,
-    "remove it, or install your own pod network with hooks.networkProvider",
-  )];
+    'remove it; if your pod network has its own addresses, set hooks.networkProvider to its script or to "none"',
+  );
 }
 
 /** kubeadm gives a worker its taints with this flag. It sets those of a master through the API. */
@@ -299,15 +300,26 @@ function checkKubeletAccess(definition: ClusterDefinition): FindingAt[] {
   const flags = [firstKubelets, laterKubelets].filter((list) =>
     argumentValues(valueAt(definition, list), "authorization-mode").includes("AlwaysAllow")
   ).map((list) => findEntry(definition, list, "authorization-mode") ?? list);
-  return [...valueAt(definition, setting) === "AlwaysAllow" ? [setting] : [], ...flags].map((
-    path,
-  ) =>
-    warningAt(
+  const paths = [...valueAt(definition, setting) === "AlwaysAllow" ? [setting] : [], ...flags];
+  return paths.flatMap((path) =>
+    harmful(
       path,
-      "harmful-setting",
-      "with AlwaysAllow, kubelets let each of their clients run commands in all their pods",
-      "remove it, and give rights for nodes/proxy or nodes/metrics with RBAC",
+      "with AlwaysAllow for the kubelet, each pod can run commands in all other pods",
+      'write "Webhook" instead, and give rights for nodes/proxy or nodes/metrics with RBAC',
     )
+  );
+}
+
+/** This flag replaces all limits, also those of `evictionHard`. */
+function checkEvictionFlag(definition: ClusterDefinition, list: JsonPath): FindingAt[] {
+  const limits = argumentValues(valueAt(definition, list), "eviction-hard");
+  const named = limits.flatMap((text) => text.split(",")).map((one) => one.split("<")[0]?.trim());
+  const missing = Object.keys(defaultEvictionHard).filter((signal) => !named.includes(signal));
+  if (limits.length === 0 || missing.length === 0) return [];
+  return harmful(
+    findEntry(definition, list, "eviction-hard") ?? list,
+    `argument "eviction-hard" removes the kubelet's limits for ${missing.join(", ")}`,
+    "move your limits to evictionHard in kubeadm.kubeletConfiguration, which keeps the others",
   );
 }
 
@@ -328,16 +340,16 @@ function checkOpeningFlags(definition: ClusterDefinition, list: JsonPath): Findi
     );
 }
 
-function checkValidity(definition: ClusterDefinition): FindingAt[] {
-  const path = ["kubeadm", "clusterConfiguration", "certificateValidityPeriod"];
+function checkValidity(definition: ClusterDefinition, key: string): FindingAt[] {
+  const path = ["kubeadm", "clusterConfiguration", key];
   const period = valueAt(definition, path);
-  if (typeof period !== "string") return [];
-  if (period.startsWith("-") || !/[1-9]/.test(period)) {
-    const message = `certificates that are valid for ${quote(period)} have expired at once`;
-    return harmful(path, message, 'for one year, write "8760h"');
+  // checkKubeadm() reports what is no duration.
+  if (expectedGoDuration(period) !== undefined) return [];
+  if (!isUsableLifetime(period)) {
+    const message = `with ${key} ${quote(period)}, certificates expire before anyone renews them`;
+    return harmful(path, message, lifetimeHint);
   }
-  const hours = leafValidityHours(definition);
-  if (hours >= halfYearWithMargin) return [];
+  if (key.startsWith("ca") || leafValidityHours(definition) >= halfYearWithMargin) return [];
   return [warningAt(
     path,
     "short-validity",

@@ -3,6 +3,7 @@ import { definitionDeps } from "../../tests/support/samples/definition_deps.ts";
 import { textProblems } from "../../tests/support/in_process/definition_problems.ts";
 import { bundledHooks } from "../assets/templates.ts";
 import { requiredKubeletFlags } from "./kubelet_flags.ts";
+import { defaultEvictionHard } from "./kubelet_settings.ts";
 import { knownNetworks } from "./network/network_providers.ts";
 import { nodePaths } from "./node_paths.ts";
 
@@ -197,12 +198,21 @@ Deno.test("checkMergedSettings() accepts a cluster without kube-proxy only with 
 
 Deno.test("checkMergedSettings() names open kubelets, short lives and gates without a value", () => {
   const period = (text: string) => ({ clusterConfiguration: { certificateValidityPeriod: text } });
-  const nodeRegistration = { kubeletExtraArgs: list("authorization-mode=AlwaysAllow") };
+  const flags = (flag: string) => ({
+    joinConfiguration: { nodeRegistration: { kubeletExtraArgs: list(flag) } },
+  });
   assertRows([
-    [{ kubeletConfiguration: { authorization: { mode: "AlwaysAllow" } } }, /^warning: with Always/],
-    [{ joinConfiguration: { nodeRegistration } }, /^warning: with AlwaysAllow/],
-    [period("-5h"), /^error: .* expired at once/],
-    [period("0h"), /^error: .* expired at once/],
+    [{ kubeletConfiguration: { authorization: { mode: "AlwaysAllow" } } }, /^error: with Always/],
+    [flags("authorization-mode=AlwaysAllow"), /^error: with AlwaysAllow/],
+    ...["0h", "1s", "12m", "365h", "719h59m"]
+      .map((text) => [period(text), /^error: .* expire before anyone renews/] as const),
+    [{ clusterConfiguration: { caCertificateValidityPeriod: "1s" } }, /^error: .* expire before/],
+    [period("2562047h"), none],
+    [flags("eviction-hard=memory.available<1Gi"), /^error: .* limits for nodefs.available, /],
+    [
+      flags(`eviction-hard=${Object.entries(defaultEvictionHard).map((one) => one.join("<"))}`),
+      none,
+    ],
     [period("720h"), /^warning: .* between two upgrades/],
     [period("8760h"), none],
     [apiServer("feature-gates=WatchList"), /^error: .*"WatchList", so the program/],

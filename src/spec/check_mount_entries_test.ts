@@ -53,7 +53,7 @@ Deno.test("nodes must not share an export as a directory of the cluster", () => 
   assert.deepEqual(rules({ ...workers({}, {}), ...on("LABEL=kubelet") }), []);
 });
 
-Deno.test("an option that only fstab knows is refused, and a risky name or place gets a warning", () => {
+Deno.test("a mount that breaks a node is refused, and one that may work gets a warning", () => {
   for (
     const option of [
       "noauto",
@@ -68,22 +68,24 @@ Deno.test("an option that only fstab knows is refused, and a risky name or place
   for (const option of ["device-timeout=10s", "mount-timeout=1w", "graceful-option=usrquota"]) {
     assert.deepEqual(rules(hostWith(`LABEL=a /srv/a defaults,nofail,x-systemd.${option}`)), []);
   }
-  for (
-    const line of [
-      "/dev/sdb /a",
-      "/dev/nvme1n1p2 /a",
-      "/dev/xvdf /a",
-      "LABEL= /a",
-      "label=a /a",
-      "3e6be9de-8139-11d1-9106-a43f08d823a6 /a",
-      "LABEL=a /a x-systemd.devicetimeout=5",
-      "LABEL=a /a x-systemd.device-timeout=banana",
-      "LABEL=a /a x-systemd.after=kubelet.service",
-      "LABEL=a /var/lib/etcd ro",
-      "LABEL=a /opt",
-      "LABEL=a /opt/cni",
-    ]
-  ) {
+  const harmful = [
+    "/dev/sdb /a",
+    "/dev/nvme1n1p2 /a",
+    "LABEL= /a",
+    "label=a /a",
+    "3e6be9de-8139-11d1-9106-a43f08d823a6 /a",
+    "LABEL=a /a x-systemd.after=kubelet.service",
+    "LABEL=a /var/lib/etcd ro",
+  ];
+  for (const line of harmful) assert.deepEqual(rules(hostWith(line)), ["harmful-setting"], line);
+  const risky = [
+    "/dev/xvdf /a",
+    "LABEL=a /a x-systemd.devicetimeout=5",
+    "LABEL=a /a x-systemd.device-timeout=banana",
+    "LABEL=a /opt",
+    "LABEL=a /opt/cni",
+  ];
+  for (const line of risky) {
     assert.match(rules(hostWith(line)).join(), /^warning: ?harmful-setting$/, line);
   }
   assert.deepEqual(rules(hostWith("/dev/mapper/vg-a /opt/c", "/dev/vg/b /opt/cni2")), []);

@@ -202,7 +202,7 @@ function checkPartners(definition: ClusterDefinition): FindingAt[] {
   return partners.flatMap(([flag, value, partner]) => {
     const isUsed = flagItems(definition, flag).some((item) => value.test(item));
     if (!isUsed || flagItems(definition, partner).length > 0) return [];
-    return [warningAt(
+    return [errorAt(
       flagPath(definition, flag) ?? ["apiServerFiles", flag],
       "harmful-setting",
       `with this ${flag}, the API server does not start without the argument ${quote(partner)}`,

@@ -18,7 +18,8 @@ export function knownSettings(
   return knownFields(Object.fromEntries(available), goType(name));
 }
 
-function knownFields(object: JsonObject, parentType: string): JsonObject {
+/** Leaves out the keys that this Go type has in no release. */
+export function knownFields(object: JsonObject, parentType: string): JsonObject {
   return Object.fromEntries(
     Object.entries(object).flatMap(([key, value]) => {
       const type = fieldType(parentType, key);

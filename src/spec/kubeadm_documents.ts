@@ -11,7 +11,7 @@ import { apiServerPort } from "../definition/endpoint.ts";
 import { isObject } from "../json.ts";
 import { clusterConfiguration, tlsCiphers } from "./cluster_configuration.ts";
 import { knownSettings } from "./known_settings.ts";
-import { defaultShutdown } from "./kubelet_settings.ts";
+import { defaultEviction, defaultShutdown } from "./kubelet_settings.ts";
 import { mergeConfiguration } from "./merge_configuration.ts";
 import { criSocket, nodePaths } from "./node_paths.ts";
 import { bundleDirectory } from "./spec.ts";
@@ -48,7 +48,7 @@ export function initDocuments(
 /** The KubeletConfiguration that all nodes share. */
 export function kubeletDocument(definition: ClusterDefinition): JsonObject {
   return mergeConfiguration(
-    { ...kubeletConfiguration, ...defaultShutdown(definition) },
+    { ...kubeletConfiguration, ...defaultShutdown(definition), ...defaultEviction(definition) },
     knownSettings(definition, "kubeletConfiguration"),
   );
 }

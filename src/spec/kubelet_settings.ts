@@ -5,6 +5,7 @@ import type {
 } from "../definition/cluster_definition.ts";
 import { valueAt } from "../definition/json_path.ts";
 import { durationIn } from "../formats/duration.ts";
+import { isObject } from "../json.ts";
 import { knownSettings } from "./known_settings.ts";
 import { mergeConfiguration } from "./merge_configuration.ts";
 import { nodePaths } from "./node_paths.ts";
@@ -30,6 +31,31 @@ function decidesShutdown(settings: JsonObject): boolean {
 export function defaultShutdown({ kubeadm }: ClusterDefinition): JsonObject {
   if (decidesShutdown(kubeadm.kubeletConfiguration)) return {};
   return { shutdownGracePeriod: `${shutdownSeconds}s`, shutdownGracePeriodCriticalPods: "10s" };
+}
+
+/** `DefaultEvictionHard` in `pkg/kubelet/eviction/defaults_linux.go`. It has not changed since Kubernetes 1.30. */
+export const defaultEvictionHard: Readonly<Record<string, string>> = {
+  "memory.available": "100Mi",
+  "nodefs.available": "10%",
+  "nodefs.inodesFree": "5%",
+  "imagefs.available": "15%",
+  "imagefs.inodesFree": "5%",
+};
+
+/**
+ * The limits that the user's `evictionHard` is merged into. A kubelet drops all its defaults as soon as its main file
+ * has one limit. Only newer releases have `mergeDefaultEvictionSettings`; whoever writes that key has decided.
+ * The settings of one node need none of this, because the kubelet merges them after it has filled in its defaults.
+ */
+export function defaultEviction(definition: ClusterDefinition): JsonObject {
+  const { evictionHard, mergeDefaultEvictionSettings } = mergeConfiguration(
+    {},
+    knownSettings(definition, "kubeletConfiguration"),
+  );
+  const hasLimits = isObject(evictionHard) && Object.keys(evictionHard).length > 0;
+  return hasLimits && mergeDefaultEvictionSettings === undefined
+    ? { evictionHard: defaultEvictionHard }
+    : {};
 }
 
 /** The settings in which the kubelet of a node differs from the others. */

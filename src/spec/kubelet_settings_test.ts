@@ -4,6 +4,7 @@ import {
   resolvedNode,
 } from "../../tests/support/samples/resolved_definition.ts";
 import type { ClusterDefinition, JsonObject } from "../definition/cluster_definition.ts";
+import { kubeletDocument } from "./kubeadm_documents.ts";
 import { defaultShutdown, kubeletFiles, ownKubeletSettings } from "./kubelet_settings.ts";
 
 function withShared(kubeletConfiguration: JsonObject): ClusterDefinition {
@@ -50,4 +51,27 @@ Deno.test("kubeletFiles() lets systemd wait for a long shutdown", () => {
     shutdownGracePeriodSeconds,
   }));
   assert.equal(delay({}, { shutdownGracePeriodByPodPriority: groups }), "45");
+});
+
+Deno.test("kubeletDocument() keeps the default limits that evictionHard does not name", () => {
+  const limits = (settings: JsonObject, kubernetesVersion = "1.36.1"): unknown =>
+    kubeletDocument({ ...withShared(settings), kubernetesVersion })["evictionHard"];
+  const evictionHard = { "memory.available": "1Gi", "imagefs.inodesFree": "0%" };
+  const merged = {
+    "nodefs.available": "10%",
+    "nodefs.inodesFree": "5%",
+    "imagefs.available": "15%",
+    ...evictionHard,
+  };
+  for (let minor = 31; minor <= 38; minor++) {
+    const version = `1.${minor}.0`;
+    assert.deepEqual(limits({ evictionHard }, version), merged, version);
+    // Only a kubelet that knows the key can merge them itself.
+    const withKey = limits({ evictionHard, mergeDefaultEvictionSettings: true }, version);
+    assert.deepEqual(withKey, minor < 33 ? merged : evictionHard, version);
+  }
+  assert.deepEqual(limits({ evictionHard: { ...evictionHard, "nodefs.available": null } }), merged);
+  assert.deepEqual(limits({ evictionHard, mergeDefaultEvictionSettings: false }), evictionHard);
+  assert.deepEqual(limits({ evictionHard: { "memory.available": null } }), {});
+  assert.equal(limits({}), undefined);
 });

@@ -8,7 +8,12 @@ const reserved = { kubeReserved: { cpu: "500m" } };
 
 Deno.test("apply refuses another policy for CPUs or memory before it changes a node", async () => {
   const cluster = await SimulatedCluster.install();
-  for (const policy of [{ cpuManagerPolicy: "static" }, { memoryManagerPolicy: "Static" }]) {
+  const reservedMemory = [{ numaNode: 0, limits: { memory: "100Mi" } }];
+  const policies = [{ cpuManagerPolicy: "static" }, {
+    memoryManagerPolicy: "Static",
+    reservedMemory,
+  }];
+  for (const policy of policies) {
     await cluster.edit({ kubeadm: { kubeletConfiguration: { ...reserved, ...policy } } });
     const { code, stderr } = await cluster.hakube("apply", "--yes");
     assert.match(stderr, /ManagerPolicy can only change on a drained node.* m0 and 3 more/);

@@ -108,7 +108,7 @@ Deno.test("validate names settings that stop a kubelet, or open it", async () =>
     [
       `${anonymous}, authorization: { mode: AlwaysAllow }`,
       "",
-      /error: with anonymous access and AlwaysAllow/,
+      /error: with AlwaysAllow/,
     ],
     [
       "imageGCHighThresholdPercent: 70",
@@ -123,20 +123,30 @@ Deno.test("validate names settings that stop a kubelet, or open it", async () =>
     [
       "shutdownGracePeriod: 10s",
       "shutdownGracePeriodCriticalPods: 1m",
-      /warning: .*is longer than shutdownGracePeriod/,
+      /error: .*is longer than shutdownGracePeriod/,
     ],
-    ["shutdownGracePeriod: 1m30s", "shutdownGracePeriodCriticalPods: 90s", undefined],
-    ["imageMaximumGCAge: 2m", "", /warning: .*is not longer than imageMinimumGCAge/],
+    [
+      "shutdownGracePeriod: 1m30s",
+      "shutdownGracePeriodCriticalPods: 90s",
+      /error: .*is longer than/,
+    ],
+    [
+      "shutdownGracePeriod: 2m, shutdownGracePeriodCriticalPods: 1m",
+      "shutdownGracePeriod: 30s",
+      undefined,
+    ],
+    ["evictionSoft: { memory.available: null }", "", undefined],
+    ["imageMaximumGCAge: 2m", "", /error: .*is not longer than imageMinimumGCAge/],
     ["imageMaximumGCAge: 1m, imageMinimumGCAge: 500ms", "", undefined],
     ["imageMaximumGCAge: 0s", "", undefined],
-    ["evictionHard: { memory.free: 1Gi }", "", /warning: .*does not know "memory.free"/],
-    ["evictionHard: { memory.available: 110% }", "", /warning: .*"110%" .* is out of range/],
-    ["evictionHard: { memory.available: 0Mi }", "", /warning: .*"0Mi" .* is out of range/],
-    ["", "kubeReserved: { mem: 1Gi }", /warning: .*does not know "mem" in kubeReserved/],
-    ["memorySwap: { swapBehavior: UnlimitedSwap }", "", /warning: .*not know "UnlimitedSwap"/],
+    ["evictionHard: { memory.free: 1Gi }", "", /error: .*does not know "memory.free"/],
+    ["evictionHard: { memory.available: 110% }", "", /error: .*"110%" .* is out of range/],
+    ["evictionHard: { memory.available: 0Mi }", "", /error: .*"0Mi" .* is out of range/],
+    ["", "kubeReserved: { mem: 1Gi }", /error: .*does not know "mem" in kubeReserved/],
+    ["memorySwap: { swapBehavior: UnlimitedSwap }", "", /error: .*not know "UnlimitedSwap"/],
     ["containerLogMaxFiles: 1", "", /error: .*containerLogMaxFiles is 1/],
     ["", "topologyManagerPolicy: single-numa", /error: .*has no value "single-numa"/],
-    ["cpuManagerPolicy: static", "", /warning: .*needs reserved CPUs/],
+    ["cpuManagerPolicy: static", "", /error: .*needs reserved CPUs/],
     ["systemReserved: { memory: 1GB }", "", /error: .*"1GB" in systemReserved is no quantity/],
     [
       "readOnlyPort: 0, imageGCLowThresholdPercent: 60",
@@ -159,5 +169,19 @@ Deno.test("validate names settings that stop a kubelet, or open it", async () =>
     const text = stdout + stderr;
     if (finding === undefined) assert.doesNotMatch(text, /error|does not start|readOnlyPort/);
     else assert.equal(text.match(new RegExp(finding, "g"))?.length, 1, text);
+  }
+});
+
+Deno.test("validate leaves it to the kubelet if a flag or a patch can complete a setting", async () => {
+  const others = [
+    'joinConfiguration: { nodeRegistration: { kubeletExtraArgs: [{ name: reserved-cpus, value: "0" }] } }',
+    "joinConfiguration: { patches: { directory: /etc/patches } }",
+  ];
+  for (const other of others) {
+    const stdin =
+      `${masters}kubeadm: { kubeletConfiguration: { cpuManagerPolicy: static }, ${other} }\n`;
+    const { code, stdout, stderr } = await runInProcess(["validate", "-"], { stdin });
+    assert.equal(code, 0, stdout + stderr);
+    assert.match(stdout + stderr, /warning: .*needs reserved CPUs/);
   }
 });

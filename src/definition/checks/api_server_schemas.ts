@@ -1,3 +1,4 @@
+import { expectedGoDuration } from "../../formats/duration.ts";
 import { isObject } from "../../json.ts";
 import { listAlternatives, quote } from "../../text.ts";
 import { closestMatch } from "../suggest.ts";
@@ -42,7 +43,6 @@ function goType(name: string, release: string): GoType {
 /** What `typeof` says about the values of Go's simple types, and how a message calls them. */
 const simpleTypes: Readonly<Record<string, readonly [string, string]>> = {
   string: ["string", "a text"],
-  "metav1.Duration": ["string", 'a duration such as "30s"'],
   bool: ["boolean", "true or false"],
   int32: ["number", "a number"],
 };
@@ -72,6 +72,9 @@ export function* findMismatches(
   } else if (values.length > 0) {
     const isKnown = value === "" || values.some((one) => one === value);
     if (!isKnown) yield needs(listAlternatives(values.map(quote)));
+  } else if (type === "metav1.Duration") {
+    const expected = expectedGoDuration(value);
+    if (expected !== undefined) yield needs(expected);
   } else if (simple !== undefined) {
     const actual: string = typeof value;
     if (actual !== simple) yield needs(name);

@@ -26,11 +26,7 @@ export function checkApiServerFiles(draft: DefinitionDraft, deps: DefinitionDeps
     if (unusable !== undefined) return [unusable];
     const text = deps.fileText(reference) ?? "";
     const problems = documentProblems(flag as ApiServerFlag, text, minorVersion(version))
-      .map(({ message, isIgnored }) =>
-        whenApplied(report(`${quote(reference)} ${message}`), {
-          changesSettings: deps.changesSettings && !isIgnored,
-        })
-      );
+      .map(({ message }) => whenApplied(report(`${quote(reference)} ${message}`), deps));
     return [
       ...(flag === "oidc-ca-file" ? checkCA(path, reference, deps) : []),
       ...problems,
@@ -51,7 +47,7 @@ export function checkApiServerFiles(draft: DefinitionDraft, deps: DefinitionDeps
 export interface DocumentProblem {
   /** The end of a sentence about the file. */
   readonly message: string;
-  /** The API server starts nevertheless. */
+  /** The API server starts nevertheless, but without the setting that its author meant. */
   readonly isIgnored?: boolean;
 }
 

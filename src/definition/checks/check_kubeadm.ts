@@ -3,7 +3,7 @@ import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, errorAtKey, type FindingAt, maxProblems, warningAt } from "../finding.ts";
 import { isObject } from "../../json.ts";
 import { canonicalFlag } from "../flag_names.ts";
-import { goDurationPattern } from "../../formats/duration.ts";
+import { expectedGoDuration } from "../../formats/duration.ts";
 import { type JsonPath, pathLabel, valueAt } from "../json_path.ts";
 import { quote, unprintable } from "../../text.ts";
 import { typeFinding } from "../schema_findings.ts";
@@ -99,11 +99,14 @@ function checkValue(
   context: DocumentContext,
 ): FindingAt[] {
   const path = [...context.root, ...setting];
-  if (value === null || type === "any") return [];
+  const isDuration = type === "duration" ||
+    (typeof value === "string" && laterDurations.test(setting.join(".")));
+  if (value === null || (type === "any" && !isDuration)) return [];
   // hakube reads arguments itself, so every command needs them in the right form.
   const isArgument = setting.some((key) => /^(?:kubeletE|e)xtraArgs$/.test(`${key}`));
   const report = (error: FindingAt): FindingAt =>
     isArgument ? error : whenApplied(error, context.deps);
+  if (isDuration) return checkDuration(path, value).map(report);
   if (Object.hasOwn(scalars, type)) return checkScalar(path, type as ScalarType, value).map(report);
   const reportType = (expected: string): FindingAt[] => {
     const finding = typeFinding(path, expected, value);
@@ -140,8 +143,13 @@ function checkField(
   }
   const type = fieldType(parentType, key);
   if (type === undefined) {
+    const replacement = valueOf(removedSettings, setting.join("."));
+    if (replacement !== undefined) {
+      return [leftOut(path, `hakube ignores ${key}, which kubeadm no longer has`, replacement)];
+    }
     const hint = suggests ? unknownKeyHint(setting, parentType, name) : undefined;
-    return [leftOut(path, `hakube ignores the unknown key ${quote(key)}`, hint)];
+    const error = errorAtKey(path, "unknown-key", `unknown key ${quote(key)}`, hint);
+    return [whenApplied(error, context.deps)];
   }
   const isTopLevel = setting.length === 1 && value !== null;
   const since = isTopLevel && release !== undefined ? laterRelease(key, release) : undefined;
@@ -162,8 +170,6 @@ function valueOf(texts: Readonly<Record<string, string>>, key: string): string |
 }
 
 function unknownKeyHint(setting: JsonPath, parentType: string, name: KubeadmDocument): string {
-  const replacement = valueOf(removedSettings, setting.join("."));
-  if (replacement !== undefined) return replacement;
   const key = `${setting.at(-1)}`;
   const match = closestMatch(key, [...fieldTypes(parentType)?.keys() ?? []]);
   if (match !== undefined) return `did you mean ${quote(match)}?`;
@@ -179,7 +185,6 @@ const scalars = {
   bool: ["true or false", (value: unknown) => typeof value === "boolean"],
   int: ["a whole number", Number.isInteger],
   number: ["a number", (value: unknown) => typeof value === "number"],
-  duration: ['a duration such as "10s"', matches(goDurationPattern)],
   // As Kubernetes parses it (resource.ParseQuantity).
   quantity: [
     'a quantity such as "512Mi"',
@@ -196,9 +201,18 @@ function matches(pattern: RegExp): (value: unknown) => boolean {
 function checkScalar(path: JsonPath, type: ScalarType, value: unknown): FindingAt[] {
   const [expected, isValid] = scalars[type];
   if (isValid(value) || (type === "quantity" && typeof value === "number")) return [];
-  if (type !== "duration" && type !== "quantity") return [typeFinding(path, expected, value)];
+  if (type !== "quantity") return [typeFinding(path, expected, value)];
   return [errorAt(path, type, `${pathLabel(path)} ${quote(value)} is not ${expected}`)];
 }
+
+function checkDuration(path: JsonPath, value: unknown): FindingAt[] {
+  const expected = expectedGoDuration(value);
+  if (expected === undefined) return [];
+  return [errorAt(path, "duration", `${pathLabel(path)} ${quote(value)} is not ${expected}`)];
+}
+
+/** The kubelet parses these as durations, although their fields have other types. */
+const laterDurations = /^(?:evictionSoftGracePeriod\..+|logging\.flushFrequency)$/;
 
 const argumentHint = 'write each argument as {"name": "profiling", "value": "false"}';
 

@@ -8,13 +8,14 @@ import type { JsonPath } from "../json_path.ts";
 import { quote } from "../../text.ts";
 import { didYouMean } from "../suggest.ts";
 import { checkCA } from "./check_ca.ts";
+import { whenApplied } from "./when_applied.ts";
 
 /** Checks `mirrors`. */
 export function checkMirrors(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   return [
     ...draftMirrors(draft).flatMap((located) => checkMirror(located, deps)),
     ...draftMirrors(draft).flatMap(checkRegistryPath),
-    ...checkDockerHub(draft),
+    ...checkDockerHub(draft, deps),
     ...checkManifestNames(draft, [...Object.keys(deps.networks), ...downloadedAddons(draft)]),
     ...checkPackageCAs(draft, deps),
   ];
@@ -76,13 +77,17 @@ function checkRegistryPath({ path, mirror }: LocatedMirror): FindingAt[] {
 }
 
 /** Docker Hub has one name in images and another one in URLs. containerd uses both as they are written. */
-function checkDockerHub({ mirrors: { images = {} } = {} }: DefinitionDraft): FindingAt[] {
+function checkDockerHub(
+  { mirrors: { images = {} } = {} }: DefinitionDraft,
+  deps: DefinitionDeps,
+): FindingAt[] {
   return Object.entries(images).flatMap(([registry, mirror]) => {
     const path = ["mirrors", "images", registry];
     const url = typeof mirror === "string" ? mirror : mirror?.url;
     if ([dockerHub, "hub.docker.com"].includes(hostname(url) ?? "")) {
       const message = `${quote(url)} is a website, not the registry of Docker Hub`;
-      return [warningAt(path, "docker-hub", message, `write "${registryServer(dockerHub)}"`)];
+      const hint = `write "${registryServer(dockerHub)}"`;
+      return [whenApplied(errorAt(path, "docker-hub", message, hint), deps)];
     }
     if (!meansDockerHub(registry) || dockerHub in images) return [];
     const what = url === undefined ? "login" : "mirror";

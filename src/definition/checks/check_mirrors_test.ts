@@ -60,7 +60,7 @@ Deno.test("checkMirrors() warns about a project of a registry without /v2", () =
 Deno.test("checkMirrors() warns about the wrong names of Docker Hub", () => {
   const rules = (images: Record<string, string>) => brokenRules({ mirrors: { images } });
   const warning = (registry: string) => [`warning:docker-hub /mirrors/images/${registry}`];
-  deepEqual(rules({ "docker.io": "https://docker.io" }), warning("docker.io"));
+  deepEqual(rules({ "docker.io": "https://docker.io" }), ["docker-hub /mirrors/images/docker.io"]);
   deepEqual(rules({ "index.docker.io": "https://a" }), warning("index.docker.io"));
   deepEqual(rules({ "registry-1.docker.io": "https://a" }), warning("registry-1.docker.io"));
   deepEqual(rules({ "docker.io": "https://registry-1.docker.io" }), []);

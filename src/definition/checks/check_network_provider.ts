@@ -9,11 +9,12 @@ import {
   isHookPath,
 } from "../hook_references.ts";
 import { parseImageName } from "../image_name.ts";
-import { type JsonPath, valueAt } from "../json_path.ts";
+import { type JsonPath, pathLabel, valueAt } from "../json_path.ts";
 import { quote } from "../../text.ts";
 import { minorVersion } from "../version.ts";
 import { nodePrefix } from "./check_networks.ts";
 import { checkPodNetwork } from "./check_pod_network.ts";
+import { whenApplied } from "./when_applied.ts";
 
 /** Checks that the rest of the definition meets the needs of a bundled pod network. */
 export function checkNetworkProvider(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
@@ -31,7 +32,7 @@ export function checkNetworkProvider(draft: DefinitionDraft, deps: DefinitionDep
     ...(network.isTested ? [] : [notTestedWarning(draft, name)]),
     ...checkRegistries(draft, name, network),
     ...checkRelease(draft, deps, name, network),
-    ...checkMaxPods(draft, name, network),
+    ...checkMaxPods(draft, name, network).map((error) => whenApplied(error, deps)),
   ];
 }
 
@@ -104,7 +105,7 @@ function checkRelease(
   return [warningAt(providerPath(draft), "network-untested", message, hint)];
 }
 
-/** Each node gets a part of the pod network. Some of its addresses are not for pods. */
+/** Each node gets a part of the pod network. Some of its addresses are not for pods. A pod without one never starts. */
 function checkMaxPods(
   draft: DefinitionDraft,
   name: string,
@@ -121,7 +122,8 @@ function checkMaxPods(
     if (typeof maxPods !== "number" || maxPods <= addresses) return [];
     const message = `maxPods ${maxPods} exceeds the ${addresses} pod addresses that a node has ` +
       `with ${name}`;
-    return [warningAt(path, "max-pods", message)];
+    const hint = `write "maxPods": ${addresses} in ${pathLabel(path.slice(0, -1))}`;
+    return addresses < 1 ? [] : [errorAt(path, "max-pods", message, hint)];
   });
 }
 

@@ -45,11 +45,11 @@ Deno.test("checkNetworkProvider() warns about more pods than addresses", () => {
   const rules = (maxPods: unknown) =>
     brokenRules({ hooks, kubeadm: { kubeletConfiguration: { maxPods } } }, deps);
   deepEqual(rules(253), []);
-  deepEqual(rules(254), ["warning:max-pods /kubeadm/kubeletConfiguration/maxPods"]);
+  deepEqual(rules(254), ["max-pods /kubeadm/kubeletConfiguration/maxPods"]);
   const extraArgs = [{ name: "node-cidr-mask-size", value: "26" }];
   const kubeadm = { clusterConfiguration: { controllerManager: { extraArgs } } };
   deepEqual(brokenRules({ hooks, kubeadm }, deps), [
-    "warning:max-pods /kubeadm/kubeletConfiguration/maxPods",
+    "max-pods /kubeadm/kubeletConfiguration/maxPods",
   ]);
 });
 

@@ -1,5 +1,4 @@
 import { kubernetesRegistry } from "../../catalog/kubernetes.ts";
-import { isObject } from "../../json.ts";
 import type { DefinitionDraft } from "../definition_draft.ts";
 import { errorAt, type FindingAt, warningAt } from "../finding.ts";
 import { valueAt } from "../json_path.ts";
@@ -11,7 +10,6 @@ export function checkOverrides(draft: DefinitionDraft): FindingAt[] {
     ...runDocuments.flatMap((name) => checkRun(draft, name)),
     ...checkJoinPhases(draft),
     ...checkPauseImage(draft),
-    ...checkEviction(draft),
   ];
 }
 
@@ -59,23 +57,5 @@ function checkPauseImage({ kubeadm, mirrors }: DefinitionDraft): FindingAt[] {
     "harmful-setting",
     `containerd still pulls the image pause from ${registry}`,
     `if nodes cannot reach it, name your registry for ${quote(registry)} in mirrors.images`,
-  )];
-}
-
-/** https://kubernetes.io/docs/concepts/scheduling-eviction/node-pressure-eviction/#hard-eviction-thresholds */
-function checkEviction({ kubeadm }: DefinitionDraft): FindingAt[] {
-  const { evictionHard, mergeDefaultEvictionSettings } = kubeadm?.kubeletConfiguration ?? {};
-  if (!isObject(evictionHard) || mergeDefaultEvictionSettings === true) return [];
-  const isSet = (signal: string) => (evictionHard[signal] ?? null) !== null;
-  if (!Object.keys(evictionHard).some(isSet)) return [];
-  const missing = ["memory.available", "nodefs.available", "imagefs.available"]
-    .filter((signal) => !isSet(signal));
-  if (missing.length === 0) return [];
-  return [warningAt(
-    ["kubeadm", "kubeletConfiguration", "evictionHard"],
-    "harmful-setting",
-    `evictionHard replaces all default limits, so the kubelet has none for ${missing.join(", ")}`,
-    'the defaults are "100Mi" for memory.available, "10%" for nodefs.available and "15%" for ' +
-      "imagefs.available",
   )];
 }

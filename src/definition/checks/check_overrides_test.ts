@@ -30,11 +30,3 @@ Deno.test("checkOverrides() says that imageRepository leaves out pause, unless a
   assert.match(messages({ kubeadm }), /still pulls the image pause/);
   assert.equal(messages({ kubeadm, mirrors: { images: { "registry.k8s.io": "https://m" } } }), "");
 });
-
-Deno.test("checkOverrides() names the limits that evictionHard removes", () => {
-  const evictionHard = { "memory.available": "500Mi" };
-  const check = (more: object) =>
-    messages({ kubeadm: { kubeletConfiguration: { evictionHard, ...more } } });
-  assert.match(check({}), /none for nodefs\.available, imagefs\.available$/);
-  assert.equal(check({ mergeDefaultEvictionSettings: true }), "");
-});

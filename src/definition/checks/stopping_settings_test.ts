@@ -84,7 +84,7 @@ Deno.test("checkDefinition() looks for a file in the volumes of its own program,
   assert.match(said({}, { initConfiguration: { patches: { directory: "/srv" } } }), /^warning: /);
 });
 
-Deno.test("checkDefinition() only warns about a field that the API server ignores", () => {
+Deno.test("checkDefinition() refuses a field that the API server would ignore", () => {
   const policy = {
     apiVersion: "audit.k8s.io/v1",
     kind: "Policy",
@@ -92,6 +92,6 @@ Deno.test("checkDefinition() only warns about a field that the API server ignore
   };
   assert.match(
     problems({ files: { "audit-policy-file": policy } }).join(),
-    /^warning: .*did you mean "verbs"\?$/,
+    /^error: .*did you mean "verbs"\?$/,
   );
 });

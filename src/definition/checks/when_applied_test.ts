@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { brokenRules } from "../../../tests/support/in_process/definition_problems.ts";
 import { siteCA } from "../../../tests/support/samples/site_ca.ts";
+import { knownNetworks } from "../../spec/network/network_providers.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
 
 type Overrides = Record<string, unknown>;
@@ -25,7 +26,6 @@ Deno.test("harmless settings that an earlier hakube accepted stop no command", (
   const harmless = [
     kubelet({ failSwapOn: false, memorySwap: { swapBehavior: "NoSwap" } }),
     kubelet({ tlsCertFile: "/etc/site/kubelet.crt", tlsPrivateKeyFile: "/etc/site/kubelet.key" }),
-    kubelet({ maxPod: 1 }),
     cluster({ dns: { disabled: false, type: "CoreDNS" } }),
     skipping("preflight", "show-join-command"),
     { mirrors: { manifests: { none: "https://mirror.example/none.yaml" } } },
@@ -39,6 +39,19 @@ Deno.test("harmful settings that an earlier hakube accepted stop only commands t
   const cases: [Overrides, Partial<DefinitionDeps>?][] = [
     [cluster({ apiServer: "none", dns: [] })],
     [skipping("addon/coredns")],
+    [kubelet({ maxPod: 1 })],
+    [kubelet({ maxPods: 300 }), { networks: knownNetworks }],
+    [kubelet({ authorization: { mode: "AlwaysAllow" } })],
+    [kubelet({ evictionSoft: { "memory.available": "1Gi" } })],
+    [kubelet({ syncFrequency: "2562048h" })],
+    [kubelet({ syncFrequency: "-1s" })],
+    [kubelet({ logging: { flushFrequency: "1d" } })],
+    [kubelet({ evictionSoftGracePeriod: { "memory.available": "1d" } })],
+    [cluster({ certificateValidityPeriod: "2562048h" })],
+    [cluster({ certificateValidityPeriod: "1s" })],
+    [argument("controllerManager", "cluster-signing-duration", "1s")],
+    [{ mirrors: { images: { "docker.io": "https://hub.docker.com" } } }],
+    [{ host: { mounts: [{ device: "/dev/sdb", path: "/var/lib/containerd" }] } }],
     [argument("apiServer", "anonymous-auth", "false")],
     [kubelet({ maxPods: "200", syncFrequency: "10" })],
     [kubelet({ tlsCertFile: "/etc/site/kubelet.crt" })],

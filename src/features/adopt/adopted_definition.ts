@@ -4,6 +4,8 @@ import { compareVersions, minorVersion } from "../../definition/version.ts";
 import { kubeProxyPhase } from "../../definition/checks/check_kubeadm.ts";
 import { apiServerPort, parseEndpoint } from "../../definition/endpoint.ts";
 import { valueAt } from "../../definition/json_path.ts";
+import { goType } from "../../definition/checks/kubeadm_fields.ts";
+import { knownFields } from "../../spec/known_settings.ts";
 import { mergeConfiguration } from "../../spec/merge_configuration.ts";
 import { argumentValues } from "../../spec/merged_settings.ts";
 import { networkProviders } from "../../spec/network/network_providers.ts";
@@ -190,7 +192,7 @@ export function addUserSettings(
   const own = (key: string) => additionalSettings(key, running[key], defaults[key]);
   const components = ["apiServer", "controllerManager", "scheduler"]
     .map((key) => [key, own(key)] as const);
-  const documents: JsonObject = {
+  const documents: Record<string, JsonObject> = {
     clusterConfiguration: Object.fromEntries(withoutEmpty([
       ...Object.entries(
         additionalSettings("kubeadm.clusterConfiguration", generalSettings(cluster), {}),
@@ -200,8 +202,11 @@ export function addUserSettings(
     kubeletConfiguration: own("kubelet"),
     kubeProxyConfiguration: own("kubeProxy"),
   };
+  // kubeadm ignores a misspelled key in its ConfigMaps, but a definition must not have one.
+  const known = Object.entries(documents)
+    .map(([name, document]) => [name, knownFields(document, goType(name))] as const);
   const kubeadm = [
-    Object.fromEntries(withoutEmpty(Object.entries(documents))),
+    Object.fromEntries(withoutEmpty(known)),
     omissions(written, cluster),
     objectAt(written, "kubeadm") as JsonObject,
   ].reduce((base, added) => mergeConfiguration(base, added));

@@ -1,6 +1,7 @@
 import type { Draft } from "../../definition/edit/new_definition.ts";
 import { valueAt } from "../../definition/json_path.ts";
 import { UsageError } from "../../errors.ts";
+import { minLifetimeDays } from "../../spec/certificate_specs.ts";
 import { quote } from "../../text.ts";
 
 const hoursPerUnit: Readonly<Record<string, number>> = { y: 365 * 24, d: 24, h: 1 };
@@ -20,10 +21,13 @@ const maxHours = 10 * defaultHours;
 export function withLifetime(draft: Draft, answer: string): Draft {
   const [, amount, unit = ""] = /^(\d{1,6}) ?(y|d|h)(?:ears?|ays?|ours?)?$/.exec(answer) ?? [];
   const hours = Number(amount) * (hoursPerUnit[unit] ?? Number.NaN);
-  if (!(hours >= 24 && hours <= maxHours)) {
-    throw new UsageError(`${quote(answer)} is not a lifetime from one day to ten years`, [
-      "write years, days or hours, such as 5y, 730d or 43800h",
-    ]);
+  if (!(hours >= minLifetimeDays * 24 && hours <= maxHours)) {
+    throw new UsageError(
+      `${quote(answer)} is not a lifetime from ${minLifetimeDays} days to ten years`,
+      [
+        "write years, days or hours, such as 5y, 730d or 43800h",
+      ],
+    );
   }
   if (hours === defaultHours) return draft;
   const clusterConfiguration = {

@@ -12,7 +12,7 @@ Deno.test("withLifetime() writes hours, keeps other settings, and leaves the def
 });
 
 Deno.test("withLifetime() refuses what is unclear, too short, or longer than a CA", () => {
-  for (const answer of ["", "5", "6m", "0y", "23h", "11y", "-1y", "1y2d"]) {
+  for (const answer of ["", "5", "6m", "0y", "29d", "11y", "-1y", "1y2d"]) {
     assert.throws(() => withLifetime({}, answer), UsageError, answer);
   }
 });

@@ -163,12 +163,15 @@ Deno.test("an upgrade and a new master get a lifetime that the cluster has not s
   assert.deepEqual(await distinctDays(cluster), [500]);
 });
 
-Deno.test("a running cluster refuses a lifetime that would stop it within a day", async () => {
+Deno.test("a running cluster gets no lifetime that would stop it", async () => {
   const cluster = await SimulatedCluster.install();
-  await cluster.define(lifetime("12m"));
-  const { stderr } = await cluster.fail(4, "apply", "--render");
-  assert.match(stderr, /12m, the running cluster would stop within a day/);
-  assert.deepEqual([cluster.runs, await distinctDays(cluster)], [[], [365]]);
+  for (const period of ["12m", "365h", "2562048h"]) {
+    await cluster.define(lifetime(period));
+    assert.match((await cluster.fail(3, "apply", "--render", "--yes")).stderr, /ValidityPeriod/);
+    const { stderr } = await cluster.fail(4, "certs", "renew", "--force", "--yes");
+    assert.match(stderr, /the running cluster would stop with certificateValidityPeriod/);
+    assert.deepEqual([cluster.runs, await distinctDays(cluster)], [[], [365]]);
+  }
 });
 
 Deno.test("a renewal says when the end of a CA cuts the lifetime", async () => {

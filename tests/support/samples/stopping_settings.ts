@@ -147,9 +147,9 @@ export const stoppingSettings: readonly Pair[] = [
     "token-auth-file",
   ].map((name): Pair => [/no volume .*; .*apiServer.extraVolumes/, flag(name, "/etc/own/file")]),
   [/^warning: .* may not start, because no volume/, flag("service-account-key-file", "/etc/own/a")],
-  [/^warning: .*"oidc-client-id"/, flag("oidc-issuer-url", oidc["oidc-issuer-url"])],
+  [/without the argument "oidc-client-id"/, flag("oidc-issuer-url", oidc["oidc-issuer-url"])],
   [
-    /^warning: .*"authorization-webhook-config-file"/,
+    /without the argument "authorization-webhook-config-file"/,
     flag("authorization-mode", "Node,RBAC,Webhook"),
   ],
   [
@@ -162,6 +162,14 @@ export const stoppingSettings: readonly Pair[] = [
     flag("runtime-config", "settings.k8s.io/v1alpha1"),
   ],
   [/"NodeSwap" is locked to true since Kubernetes 1.34/, flag("feature-gates", "kube:NodeSwap=0")],
+  [/with event-ttl "7d"/, flag("event-ttl", "7d"), flag("event-ttl", "168h")],
+  [/at most "2562047h"/, flag("event-ttl", "2562048h")],
+  [/with request-timeout "60"/, flag("request-timeout", "60"), flag("min-request-timeout", "60")],
+  [
+    /write "1h" to/,
+    flag("service-account-max-token-expiration", "1s"),
+    flag("service-account-max-token-expiration", "1h"),
+  ],
   [/TLS version "1.2"/, flag("tls-min-version", "1.2"), flag("tls-min-version", "VersionTLS13")],
   [
     /"NodeSwap" is locked/,

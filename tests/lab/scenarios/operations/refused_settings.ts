@@ -46,7 +46,7 @@ const kubeletExtraArgs = [{ name: "node-labels", value: "node-role.kubernetes.io
 
 /** Only the programs know that these values are wrong. */
 export const wrongValues: readonly RefusedSetting[] = [
-  flags("apiServer", { "service-account-max-token-expiration": "1s" }, /between 1 hour and/),
+  flags("apiServer", { "max-requests-inflight": "-1" }, /can not be negative/),
   flags("controllerManager", { "concurrent-deployment-syncs": "many" }, /invalid argument "many"/),
   flags("scheduler", { "kube-api-burst": "many" }, /invalid argument "many"/),
   kubelet({ containerLogMonitorInterval: "1s" }, /greater than or equal to 3s/),
