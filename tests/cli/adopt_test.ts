@@ -95,6 +95,8 @@ Deno.test("adopt refuses a master with two addresses before it writes a definiti
 Deno.test("adopt keeps OIDC and an own file with keys, and says what it leaves to the user", async () => {
   const apiServer = {
     extraArgs: [
+      { name: "oidc-issuer-url", value: "https://login.example" },
+      { name: "oidc-client-id", value: "kubernetes" },
       { name: "oidc-ca-file", value: "/etc/kubernetes/pki/oidc.crt" },
       { name: "encryption-provider-config", value: "/etc/enc/keys.yaml" },
     ],
