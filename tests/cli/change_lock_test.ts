@@ -12,7 +12,7 @@ Deno.test("while a colleague has the lock, changes exit with 7, and everything e
   // The colleague could not reach m0.
   cluster.locks.set("m1", colleague);
   const changes = ["apply", "install", "upgrade", "reset w0", "reboot", "rotate ssh-keys"];
-  for (const line of [...changes, "certs renew --force", "etcd defrag"]) {
+  for (const line of [...changes, "certs renew --force", "etcd defrag", "upgrade --rehearse"]) {
     assert.match((await cluster.fail(7, ...line.split(" "), "--yes")).stderr, refusal);
     assert.deepEqual([cluster.runs, [...cluster.locks.keys()], cluster.kept.size], [[], ["m1"], 0]);
   }

@@ -26,7 +26,6 @@ export function apply(request: ChangeRequest): Operation {
   const first = install({ ...request, names: [], allowPartial: false });
   return {
     ...first,
-    changesNothing: request.rehearsal === "only",
     async prepare({ spec, assets }) {
       await assertScriptsCanRun(spec, assets);
       if (request.rehearsal === "only" && assets.clusterRecord === undefined) {

@@ -48,7 +48,6 @@ export type UpgradeRequest = Pace & NodeChoice & PreflightChoices & RehearsalCho
 export function upgrade(request: UpgradeRequest): Operation {
   return {
     installsKeys: true,
-    changesNothing: request.rehearsal === "only",
     prepare({ spec }) {
       candidates(spec, request);
       // The versions of the other nodes decide what is allowed, and what remains.
