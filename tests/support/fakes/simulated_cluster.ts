@@ -44,6 +44,7 @@ import { inEffectAnswer, storedAnswer } from "./nodes_in_effect.ts";
 import { answersToRules } from "./damaged_states.ts";
 import { healthyAnswer } from "../samples/observed_masters.ts";
 import { sealedSnapshot } from "../samples/sealed_snapshot.ts";
+import { steadyProbe } from "./steady_probe.ts";
 import { SeededRandom } from "./seeded_random.ts";
 import { validHostKey } from "./valid_definition.ts";
 import { apiList, nodeJson } from "../samples/api_lists.ts";
@@ -544,6 +545,7 @@ export class SimulatedCluster extends Rig {
             if (this.#breaks.get(nodeName) !== lastBreak) {
               throw new ConnectionError("lost", "the connection has broken");
             }
+            if (command.endsWith(" hakube-availability-probe")) return steadyProbe();
             return command.endsWith(" hakube-pack") && this.runPackProgram
               ? await this.runPackProgram(nodeName, command)
               : channelTo(await start(nodeName, command), this.received);
@@ -838,6 +840,8 @@ const snapshotProgram = (
     if (request === "revision") {
       return Promise.resolve({ pieces: [{ answer: "revision", revision: `${revision}` }] });
     }
+    const answer = { ask: "absent", put: "present", claim: "done", release: "done" }[`${request}`];
+    if (answer !== undefined) return Promise.resolve({ pieces: [{ answer }] });
     const Status = { header: { cluster_id: "1" }, version: "3.6.14" };
     const taken = {
       answer: "taken",

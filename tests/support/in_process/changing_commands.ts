@@ -52,6 +52,8 @@ const busy = () =>
     cluster.ownState = (name) => name === "m0" ? { facts: { run } } : {};
   });
 
+const withKeys = () => installed((cluster) => KeysOnNodes.of(cluster));
+
 const withoutAssets = () =>
   installed(async (cluster) => (await KeysOnNodes.of(cluster)).loseAssets());
 
@@ -65,7 +67,7 @@ export const changingCommands: readonly ChangingCommand[] = [
   { line: "rotate ssh-keys", question: "Replace these SSH keys?" },
   { line: "rotate encryption-key", question: "Replace the key?" },
   { line: "rotate service-account-key", question: "Replace the key?" },
-  { line: "rotate ca", question: "Replace the CAs?" },
+  { line: "rotate ca", question: "Replace the CAs?", prepare: withKeys },
   { line: "reset w0", question: "Remove these nodes" },
   { line: "reset --all --confirm lab", question: "Destroy the cluster" },
   { line: "etcd defrag", question: "Defragment etcd?" },
