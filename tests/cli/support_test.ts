@@ -134,7 +134,10 @@ Deno.test("support leaves out what the record and status repeat of the settings"
       kubeletConfiguration: { maxPods },
       clusterConfiguration: {
         apiServer: {
-          extraArgs: [{ name: "oidc-client-id", value: word }],
+          extraArgs: [{ name: "oidc-client-id", value: word }, {
+            name: "oidc-issuer-url",
+            value: "https://login.example",
+          }],
           extraEnvs: [{ name: `A_${word}`, value: "4711" }],
         },
       },

@@ -175,7 +175,7 @@ function kubeadm(): fc.Arbitrary<WrittenDefinition> {
     joinConfiguration: node,
     kubeletConfiguration: fc.record({
       cpuManagerPolicyOptions: hostileMap,
-      maxPods: fc.nat(),
+      maxPods: fc.nat(253),
       tlsCipherSuites: fc.array(hostileText, { maxLength: 3 }),
     }, { requiredKeys: [] }),
     kubeProxyConfiguration: fc.record({

@@ -146,7 +146,7 @@ async function rejectSettings(admin: Administrator, addMetric: AddMetric): Promi
   assert.deepEqual(await mastersWith("--event-ttl=3h"), []);
 
   await changeDefinition(admin, {
-    arguments: { "max-requests-inflight": "500", "request-timeout": "no duration" },
+    arguments: { "max-requests-inflight": "500", "max-mutating-requests-inflight": "no number" },
   });
   let failed = { code: 0, stderr: "" };
   const seconds = await measureSeconds(async () => failed = await admin.hakube(...apply));
