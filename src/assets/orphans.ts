@@ -37,12 +37,25 @@ export async function handleOrphans(
   const goes = (path: string): boolean => prune || overwriteScripts && shared.has(path);
   const pruned = paths.filter(goes);
   await mapLimit(pruned, fileConcurrency, (path) => writer.files.remove(writer.fullPath(path)));
+  const remaining = paths.filter((path) => !goes(path));
+  if (overwriteScripts) await dropUserFiles(writer, remaining);
   return {
-    remaining: paths.filter((path) => !goes(path)),
+    remaining,
     pruned,
     nodes: nodesWithoutSpec(paths.filter((path) => !shared.has(path)), spec),
     digests: Object.fromEntries(orphans.filter(([path]) => !goes(path))),
   };
+}
+
+/**
+ * The script of a former node never runs again, and only its name is still needed. With its copies of hooks and of the
+ * files of `host`, it would keep a secret that the user has taken out of them.
+ */
+async function dropUserFiles(writer: AssetWriter, orphans: readonly string[]): Promise<void> {
+  await mapLimit(orphans.filter((path) => path.endsWith(".sh")), fileConcurrency, async (path) => {
+    if (!/^ *run_hook <<|^host_settings_files\(\)/m.test(await writer.readText(path) ?? "")) return;
+    await writer.put(path, "# This node is no longer in the definition.\nexit 1\n", publicMode);
+  });
 }
 
 /**

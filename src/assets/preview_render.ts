@@ -45,6 +45,12 @@ export interface RenderPreview {
   script(nodeName: string): Promise<string>;
 }
 
+/**
+ * Returns the old text of a file in the assets as people may see it.
+ * @param after the new text, whose lines are no secret
+ */
+export type HideOldSecrets = (path: string, before: string, after: string) => string;
+
 /** Replaces SSH keys that do not exist yet, because each preview would create different ones. */
 const newKeyPlaceholder = "ssh-ed25519 (a new key)";
 
@@ -58,6 +64,7 @@ export async function previewRender(
   renderer: ScriptRenderer,
   directory: string,
   ports: Pick<Ports, "files" | "clock" | "random">,
+  hide: HideOldSecrets,
 ): Promise<RenderPreview> {
   const overlay = new OverlayFiles(ports.files);
   const state = await readAssetsState(overlay, directory);
@@ -97,7 +104,9 @@ export async function previewRender(
         ...written,
         isSecret: file?.mode === secretMode,
         isEdited: before !== undefined && rendered !== undefined && sha256(before) !== rendered,
-        texts: isText ? await textsOf(path, before, await read(overlay, path), newText) : undefined,
+        texts: isText
+          ? await textsOf(path, before, await read(overlay, path), newText, hide)
+          : undefined,
       };
     }),
   };
@@ -109,15 +118,17 @@ async function textsOf(
   before: Uint8Array | undefined,
   after: Uint8Array | undefined,
   newText: (bytes: Uint8Array | undefined) => string,
+  hide: HideOldSecrets,
 ): Promise<PreviewedFile["texts"]> {
   if (/\/cluster\/addons\/[^/]+\/base64\//.test(path)) {
     // Few definitions have an archive, and its library would slow down every start.
     const { binaryText } = await import("./binary_text.ts");
-    return { before: await binaryText(before), after: await binaryText(after) };
+    const text = await binaryText(after);
+    return { before: hide(path, await binaryText(before), text), after: text };
   }
   return {
     get before() {
-      return new TextDecoder().decode(before);
+      return hide(path, new TextDecoder().decode(before), newText(after));
     },
     get after() {
       return newText(after);

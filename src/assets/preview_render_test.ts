@@ -20,7 +20,7 @@ function preview(
     files,
     clock,
     random,
-  });
+  }, (_, before) => before);
 }
 
 const changedPaths = ({ changes }: RenderPreview) => changes.map(({ path }) => path);

@@ -12,3 +12,6 @@ export interface HostFile {
   /** The entry of `host.mounts`, if this is its unit. */
   readonly mount?: MountInput;
 }
+
+/** A `secretFile` of `host`. Only the commands that send or compare it read its content. */
+export type HostSecret = Omit<HostFile, "text" | "mount">;

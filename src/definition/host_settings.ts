@@ -1,4 +1,4 @@
-import type { HostFile } from "./host_file.ts";
+import type { HostFile, HostSecret } from "./host_file.ts";
 import { sortKeys } from "../json.ts";
 import { findMounts, type HostMount } from "./host_mounts.ts";
 import { hostFileSchema, type HostInput, type MountInput } from "./keys/host_keys.ts";
@@ -14,6 +14,8 @@ export interface HostSettings {
   readonly sysctl: Readonly<Record<string, string | number>>;
   /** The user's files, sorted by path, and then the units for `host.mounts`. */
   readonly files: readonly HostFile[];
+  /** Sorted by path. They are not among `files`. */
+  readonly secretFiles: readonly HostSecret[];
   /** Their units are among `files` and `services`. */
   readonly mounts: readonly HostMount[];
 }
@@ -34,18 +36,10 @@ export function completeHost(
       ...both("services").map(shortUnitName),
     ]),
   ];
-  const userFiles = Object.entries(sortKeys({ ...shared.files, ...own.files })).map(
-    ([path, written]): HostFile => {
-      const { source, mode, restart } = typeof written === "string" ? { source: written } : written;
-      return {
-        path,
-        reference: source,
-        // Git may change line ends, and most programs on a node do not accept those of Windows.
-        text: (fileText(source) ?? "").replaceAll("\r\n", "\n").replace(/(?<=[^\n])$/, "\n"),
-        mode: (mode ?? defaultsOf(hostFileSchema).mode) as HostFile["mode"],
-        restart: restart ? shortUnitName(restart) : readerOf(path, services),
-      };
-    },
+  const { userFiles, secretFiles } = completeFiles(
+    { ...shared.files, ...own.files },
+    services,
+    fileText,
   );
   const files = [...userFiles, ...mounts.map((mount) => mountUnitFile(mount, mounts))];
   const host: HostSettings = {
@@ -55,9 +49,43 @@ export function completeHost(
     modules: [...new Set(both("modules").map((name) => name.replaceAll("-", "_")))],
     sysctl: sortKeys({ ...shared.sysctl, ...own.sysctl }),
     files,
+    secretFiles,
     mounts: findMounts(files, services),
   };
   return Object.values(host).some((part) => Object.keys(part).length > 0) ? { host } : {};
+}
+
+/** Applies the defaults to the entries of `files`, and tells the secret ones from the others. */
+function completeFiles(
+  entries: NonNullable<HostInput["files"]>,
+  services: readonly string[],
+  fileText: (reference: string) => string | undefined,
+): { readonly userFiles: HostFile[]; readonly secretFiles: HostSecret[] } {
+  const [userFiles, secretFiles]: [HostFile[], HostSecret[]] = [[], []];
+  for (const [path, written] of Object.entries(sortKeys(entries))) {
+    const entry = typeof written === "string" ? { source: written } : written;
+    const { source = "", secretFile } = entry;
+    const defaultMode = secretFile === undefined ? defaultsOf(hostFileSchema).mode : "0600";
+    const file = {
+      path,
+      reference: secretFile ?? source,
+      mode: (entry.mode ?? defaultMode) as HostFile["mode"],
+      restart: entry.restart ? shortUnitName(entry.restart) : readerOf(path, services),
+    };
+    if (secretFile !== undefined) {
+      secretFiles.push(file);
+      continue;
+    }
+    // Git may change line ends, and most programs on a node do not accept those of Windows.
+    const text = (fileText(source) ?? "").replaceAll("\r\n", "\n").replace(/(?<=[^\n])$/, "\n");
+    userFiles.push({ ...file, text });
+  }
+  return { userFiles, secretFiles };
+}
+
+/** All files that `host` puts on a machine, with and without secrets. */
+export function allHostFiles(host: HostSettings | undefined): HostSecret[] {
+  return host === undefined ? [] : [...host.files, ...host.secretFiles];
 }
 
 /** Keeps the last entry for each path, and sorts them so that each can be mounted in its turn. */

@@ -46,6 +46,13 @@ export class WorkTrees {
     return isIgnored(directory, names, false) ? "ignored" : "untracked";
   }
 
+  /** Whether Git ignores this file. If the index cannot be read, a rule that matches is enough. */
+  async mayIgnore(path: string): Promise<boolean> {
+    const directory = await this.#parentOf(path);
+    return directory !== undefined && await this.stateOf(path) !== "tracked" &&
+      isIgnored(directory, [...directory.names, basename(path)], false);
+  }
+
   /** Whether Git stores something else than the content of this file. */
   async isFiltered(path: string): Promise<boolean> {
     const directory = await this.#parentOf(path);

@@ -100,6 +100,8 @@ export interface UserSecrets {
   readonly cloudConfig?: Uint8Array | undefined;
   /** The secret files of add-ons, by name of the add-on. */
   readonly addonFiles?: ReadonlyMap<string, Uint8Array> | undefined;
+  /** The secret files of the key `host`, by file name as in the definition. */
+  readonly hostFiles?: ReadonlyMap<string, Uint8Array> | undefined;
   /** The files that are missing or broken. */
   readonly unusable?: readonly UnusableSecret[];
 }
@@ -114,6 +116,7 @@ export interface UnusableSecret extends SecretFile {
 /** Whether hakube has the user's file from which a secret comes, if there is one. */
 export function isAvailable({ source }: SecretSpec, secrets: UserSecrets): boolean {
   if (source.kind === "addon-file") return secrets.addonFiles?.has(source.addon) ?? false;
+  if (source.kind === "host-file") return secrets.hostFiles?.has(source.reference) ?? false;
   if (source.kind === "cloud-config") return secrets.cloudConfig !== undefined;
   if (source.kind === "kubelet-login") {
     return source.registries.every((one) => loginOf(one, secrets.credentials));
@@ -173,6 +176,8 @@ async function secretBytes(
       return wasRead(sources.cloudConfig, "cloudProviderConfig");
     case "addon-file":
       return wasRead(sources.addonFiles?.get(source.addon), `the secretFile of ${source.addon}`);
+    case "host-file":
+      return wasRead(sources.hostFiles?.get(source.reference), source.reference);
     case "kubelet-login":
       return encode(
         kubeletLoginsJson(

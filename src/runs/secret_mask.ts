@@ -83,20 +83,32 @@ export function createSecretMask(
 
 /** What a mask has to hide of the user's secret files: whole files, and the single values in them. */
 export function userSecretTexts(
-  { credentials, cloudConfig = new Uint8Array(), addonFiles = new Map() }: UserSecrets,
+  { credentials, cloudConfig = new Uint8Array(), addonFiles = new Map(), hostFiles = new Map() }:
+    UserSecrets,
 ): { readonly files: string[]; readonly passwords: string[] } {
   const ofAddons = [...addonFiles.values()].map(decode);
+  const ofHost = [...hostFiles.values()].map(decode);
   const passwords = [...credentials.values()].flatMap((file) =>
     "byHost" in file ? Object.values(file.byHost) : [file]
   ).map(({ password }) => password);
   return {
-    files: [decode(cloudConfig), ...ofAddons],
+    files: [decode(cloudConfig), ...ofAddons, ...ofHost],
     passwords: [
       ...passwords,
       ...passwordsIn(decode(cloudConfig)),
       ...ofAddons.flatMap(secretValues),
+      ...ofHost.flatMap(secretsInFile),
     ],
   };
+}
+
+/** The single values to hide of a secret file in any format. It can also be nothing but a password. */
+export function secretsInFile(text: string): string[] {
+  return [
+    ...text.trim().includes("\n") ? [] : [text.trim()],
+    ...passwordsIn(text),
+    ...secretValues(text),
+  ];
 }
 
 function decode(bytes: Uint8Array): string {

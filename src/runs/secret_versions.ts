@@ -40,12 +40,9 @@ export async function secretVersions(
   // With the ID of the cluster, a table of common passwords is useless, and the list of another cluster means nothing.
   const hash = (content: Uint8Array | string): string =>
     sha256(Buffer.concat([Buffer.from(assets.manifest.clusterId), Buffer.from(content)]));
-  const found = secrets.map(async (secret) => {
-    const { source, bundlePath } = secret;
-    // Each master has its own certificates, at the same paths as the others.
-    const name = source.kind === "asset" ? source.path : `${source.kind} ${bundlePath}`;
-    return [name, await valueOf(spec, secret, sources)] as const;
-  });
+  const found = secrets.map(async (secret) =>
+    [nameOf(secret), await valueOf(spec, secret, sources)] as const
+  );
   if (sshKeyOf !== undefined) {
     const path = `${sshKeyPath(spec.definition, sshKeyOf)}.pub`;
     found.push(assets.read(path).then((key) => [path, [`the SSH key of ${sshKeyOf}`, key]]));
@@ -57,6 +54,12 @@ export async function secretVersions(
   });
 }
 
+/** Each node can have its own certificates and files of `host`, at the same paths as the others. */
+function nameOf({ source, bundlePath }: SecretSpec): string {
+  if (source.kind === "asset") return source.path;
+  return `${source.kind} ${source.kind === "host-file" ? source.reference : bundlePath}`;
+}
+
 /**
  * Takes the secret itself and not the file around it, because that file also changes with the definition. The compiler
  * demands a case for each kind, so a new kind of secret cannot be forgotten.
@@ -65,7 +68,7 @@ export async function secretVersions(
 async function valueOf(
   { definition, cas }: ClusterSpec,
   secret: SecretSpec,
-  { assets, credentials, cloudConfig, addonFiles }: VersionSources,
+  { assets, credentials, cloudConfig, addonFiles, hostFiles }: VersionSources,
 ): Promise<Value | undefined> {
   const { source } = secret;
   const login = (file: string): string | undefined => JSON.stringify(credentials.get(file));
@@ -101,6 +104,8 @@ async function valueOf(
       return ["cloudProviderConfig", cloudConfig];
     case "addon-file":
       return [`the secretFile of ${source.addon}`, addonFiles?.get(source.addon)];
+    case "host-file":
+      return [source.reference, hostFiles?.get(source.reference)];
     case "s3-configuration":
     case "dnf-login":
     case "apt-login":

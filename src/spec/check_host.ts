@@ -1,8 +1,8 @@
-import type { HostFile } from "../definition/host_file.ts";
+import type { HostSecret } from "../definition/host_file.ts";
 import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { draftHosts, type LocatedHost } from "../definition/definition_draft.ts";
 import { errorAt, errorAtKey, type FindingAt, warningAt } from "../definition/finding.ts";
-import { shortUnitName } from "../definition/host_settings.ts";
+import { allHostFiles, shortUnitName } from "../definition/host_settings.ts";
 import { quote } from "../text.ts";
 import { checkMountEntries } from "./check_mount_entries.ts";
 import { clusterSpec } from "./cluster_spec.ts";
@@ -159,14 +159,16 @@ function checkFiles(
       writtenPaths(definition, {
         ...spec,
         files: spec.files.filter(({ step }) => step !== hostSettings.name),
+        secrets: spec.secrets.filter(({ installAs }) => installAs?.step !== hostSettings.name),
       })
     )),
   ];
   const needs = kernelNeeds(definition, nodes);
   const files = nodes.flatMap(({ node }) => node.host?.files ?? []);
+  const all = nodes.flatMap(({ node }) => allHostFiles(node.host));
   return Object.entries(host.files ?? {}).flatMap(([target, entry]) => {
     const place = [...path, "files", target];
-    const hint = hintFor(target, reservedPaths) ?? overlap(target, written, files);
+    const hint = hintFor(target, reservedPaths) ?? overlap(target, written, all);
     if (hint !== undefined) return [errorAtKey(place, rule, `host cannot write ${target}`, hint)];
     const source = typeof entry === "object" ? entry.source : entry;
     const file = files.find((one) => one.path === target && one.reference === source);
@@ -181,7 +183,7 @@ function checkFiles(
 function overlap(
   target: string,
   written: readonly string[],
-  files: readonly HostFile[],
+  files: readonly HostSecret[],
 ): string | undefined {
   // The kubelet looks for the seccomp profiles of pods only there.
   if (target.startsWith("/var/lib/kubelet/seccomp/")) return undefined;

@@ -51,41 +51,23 @@ Deno.test("checkHost() refuses a file with which containerd would not work", () 
   }
 });
 
-Deno.test("a file in host must not have a secret, but may speak of one", () => {
-  const host = file("/etc/a.conf");
-  assert.ok(
-    errors({ host, mirrors: { images: { "ghcr.io": { credentialsFile: "file" } } } }).includes(
-      "host-file",
-    ),
-  );
-  const secrets = [
-    "PrivateKey = c2VjcmV0c2VjcmV0",
-    "node.session.auth.password = hunter22",
-    '{"auth": "dXNlcjpwYXNz"}',
-    "machine a login b password c",
-    "deb https://user:pass@a.example/ b",
-    "TS_AUTHKEY=tskey-1234",
-    "DB_PASS=hunter22",
-    "password hunter22",
-    `key = ${"A".repeat(38)}==`,
-    "-----BEGIN OPENSSH PRIVATE KEY-----",
-    "\0",
-  ];
-  for (const text of secrets) assert.deepEqual(errors({ host }, text), ["host-file"], text);
+Deno.test("a file in host is a text or a secret file", () => {
+  const entry = (value: object, path = "/etc/a.conf") => ({
+    host: { files: { [path]: value } },
+    autoscaling: undefined,
+  });
+  const secret = { secretFile: "./a" };
+  assert.deepEqual(errors(entry(secret)), []);
+  assert.deepEqual(errors(entry({ source: "./a" }), "\0"), ["host-file"]);
   for (
-    const text of [
-      "",
-      "#password = example",
-      "PasswordAuthentication no",
-      "token: /etc/token",
-      "password=$1",
-      "token: 10000",
-      "token = get_token()",
-      "passwd: files",
+    const wrong of [
+      entry({ mode: "0600" }),
+      entry({ ...secret, source: "./b" }),
+      entry(secret, "/etc/systemd/system/data.mount"),
+      { ...entry(secret), autoscaling: { namePrefix: "auto-" } },
     ]
-  ) {
-    assert.deepEqual(errors({ host }, text), [], text);
-  }
+  ) assert.deepEqual(errors(wrong), ["host-file"], JSON.stringify(wrong));
+  assert.deepEqual(errors(entry(secret, "/etc/shadow")), ["reserved-on-host"]);
 });
 
 function harms(host: object, text = ""): number {

@@ -26,9 +26,9 @@ const mirrorLogins = ({ source: { kind }, installAs }: SecretSpec): boolean =>
 const upgradeSecrets = (secret: SecretSpec): boolean =>
   mirrorLogins(secret) || ownCertificates(secret) || isCertificateFile(secret);
 
-/** The certificates and keys of a master, and the logins for what it downloads. */
+/** The certificates and keys of a master, the logins for what it downloads, and its secret files of `host`. */
 const masterSecrets = (secret: SecretSpec): boolean =>
-  secret.installAs?.step === "pki" || mirrorLogins(secret);
+  secret.installAs?.step === "pki" || mirrorLogins(secret) || secret.source.kind === "host-file";
 
 /**
  * What a script can do to a cluster. The rules say in which state a cluster allows each:

@@ -1,11 +1,11 @@
-import type { ClusterDefinition } from "../definition/cluster_definition.ts";
+import { allNodes, type ClusterDefinition } from "../definition/cluster_definition.ts";
 import { downloadMirrors } from "./site/mirror_access.ts";
 import { addonAccess } from "./addons/addon_downloads.ts";
 
 /** A file of the user with a secret. */
 export interface SecretFile {
   /** The key of the definition that names it. */
-  readonly key: "credentialsFile" | "cloudProviderConfig" | "secretFile";
+  readonly key: "credentialsFile" | "cloudProviderConfig" | "secretFile" | "host.files";
   /** Its path, as the definition has it. */
   readonly reference: string;
   /** The name of the add-on, if only that needs the file. */
@@ -27,6 +27,12 @@ export function secretFiles(definition: ClusterDefinition): SecretFile[] {
   return [
     ...named("credentialsFile", servers.map((server) => server?.credentialsFile)),
     ...named("cloudProviderConfig", [hooks.cloudProviderConfig]),
+    ...named(
+      "host.files",
+      allNodes(definition).flatMap(({ host }) => host?.secretFiles ?? []).map(({ reference }) =>
+        reference
+      ),
+    ),
     ...addons.flatMap((addon) => {
       // A mirror or a pack takes the place of the add-on's server.
       const isUnused = addonAccess(definition, addon) === undefined;

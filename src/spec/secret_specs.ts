@@ -16,10 +16,10 @@ import { assetPaths, type InstalledSecret, type SecretSource, type SecretSpec } 
  * keys an attacker could read and change all etcd data, or impersonate any user to the API server.
  */
 export function secretSpecs(definition: ClusterDefinition, node: NodeDefinition): SecretSpec[] {
-  const logins = mirrorLogins(definition, node.packageManager);
-  if (node.role === "worker") return [...logins, discovery(node), nodeCertificate(node)];
+  const fromUser = [...mirrorLogins(definition, node.packageManager), ...hostSecrets(node)];
+  if (node.role === "worker") return [...fromUser, discovery(node), nodeCertificate(node)];
   return [
-    ...logins,
+    ...fromUser,
     ...kubernetesSecrets(definition, node),
     ...etcdSecrets(definition, node),
     ...(definition.encryptionAtRest ? [encryptionConfig] : []),
@@ -61,7 +61,8 @@ export function isIssuedPerRun({ kind }: SecretSource): boolean {
 
 /** Whether this is a certificate, or the key of one. */
 export function isCertificateFile(secret: SecretSpec): boolean {
-  return /\.(crt|key)$/.test(secret.installAs?.path ?? "") && !isSharedKey(secret);
+  return /\.(crt|key)$/.test(secret.installAs?.path ?? "") && !isSharedKey(secret) &&
+    secret.source.kind !== "host-file";
 }
 
 const leafPaths: ReadonlySet<string> = new Set([
@@ -70,6 +71,17 @@ const leafPaths: ReadonlySet<string> = new Set([
   `${nodePaths.kubernetesPKI}/apiserver-etcd-client`,
   `${nodePaths.kubernetesPKI}/front-proxy-client`,
 ].flatMap((path) => [`${path}.crt`, `${path}.key`]));
+
+function hostSecrets({ host }: NodeDefinition): SecretSpec[] {
+  return (host?.secretFiles ?? []).map(({ path, reference, mode }) =>
+    installed({ kind: "host-file", reference }, {
+      step: "host-settings",
+      path,
+      mode,
+      owner: "root",
+    })
+  );
+}
 
 /** Not installed, because a node needs it only to join. */
 function discovery({ nodeName }: NodeDefinition): SecretSpec {

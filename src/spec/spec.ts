@@ -55,10 +55,10 @@ export interface SecretSpec {
 
 export interface InstalledSecret {
   /** The step that installs it, as in `lib/steps/`. */
-  readonly step: "mirror" | "packages" | "containerd" | "pki" | "snapshots";
+  readonly step: "mirror" | "packages" | "containerd" | "pki" | "snapshots" | "host-settings";
   /** Absolute, on the node. */
   readonly path: string;
-  readonly mode: "0600" | "0644";
+  readonly mode: `0${number}`;
   readonly owner: "root" | "etcd";
 }
 
@@ -82,6 +82,8 @@ export type SecretSource =
   | { readonly kind: "cloud-config" }
   /** The user's secret file for an add-on. */
   | { readonly kind: "addon-file"; readonly addon: string }
+  /** A `secretFile` of the key `host`. */
+  | { readonly kind: "host-file"; readonly reference: string }
   /** The configuration of curl for the bucket with the snapshots. */
   | { readonly kind: "s3-configuration"; readonly credentialsFile: string }
   /** The login for a mirror from the user's credentials file, in the format of curl, apt, dnf or containerd. */

@@ -9,7 +9,7 @@ import { defaultDefinitionNames } from "../definition/file_format.ts";
 import { fileReferences, pathsOfKind } from "../definition/file_references.ts";
 import { valueAt } from "../definition/json_path.ts";
 import { maxFileSize } from "../definition/limits.ts";
-import { parseDefinition } from "../definition/parse_definition.ts";
+import { type ParsedDefinition, parseDefinition } from "../definition/parse_definition.ts";
 import { tooLarge } from "../definition/syntax_tree.ts";
 import { withExactHooks } from "../earlier/inputs.ts";
 import { AssetsError, DefinitionError, UsageError } from "../errors.ts";
@@ -37,6 +37,8 @@ import { hasSnapshotRecipient } from "../earlier/snapshot_recipient.ts";
 /** A checked definition, and the files that it names. */
 export interface LoadedDefinition extends CheckedDefinition {
   readonly inputs: readonly InputFile[];
+  /** Has the line of each key. */
+  readonly source: ParsedDefinition;
 }
 
 interface ReadingPorts {
@@ -147,7 +149,7 @@ export async function checkDefinitionText(
     copiedFiles: inputs.flatMap(({ copy, ...file }) => copy ? [{ ...file, copy }] : []),
     ...kept?.ignoresEmptyTaints && { ignoresEmptyTaints: kept.ignoresEmptyTaints },
   };
-  return { ...checked, definition: withExactHooks(definition, manifest), inputs };
+  return { ...checked, definition: withExactHooks(definition, manifest), inputs, source: parsed };
 }
 
 function lookUpIn(

@@ -6,7 +6,7 @@ export interface Needs {
    * The files that the definition names:
    * - `unused`: they may be missing or broken, and the copies in the assets stand in for them
    * - `current`: they must be there
-   * - `guarded`: the command shows or makes their copies, so all guards apply
+   * - `guarded`: the command shows, makes or checks their copies, so it refuses those with a secret
    */
   readonly inputs: "unused" | "current" | "guarded";
   /** Whose default versions count: those of the assets as they are, or those of the next render. A login needs none. */
@@ -51,7 +51,7 @@ const change: Needs = { ...operate, inputs: "current", changesSettings: true };
 /** Each command that opens a definition or assets declares one of these. */
 export const needs = {
   validate: {
-    inputs: "current",
+    inputs: "guarded",
     versions: "next",
     keys: "unused",
     changesSettings: true,
@@ -77,7 +77,7 @@ export const needs = {
   operate,
   reset: { ...operate, worksWithoutCluster: true },
   recoverAssets: { ...operate, keys: "fetch" },
-  userData: { ...operate, inputs: "current", keys: "use", writesAssets: false },
+  userData: { ...operate, inputs: "guarded", keys: "use", writesAssets: false },
   upgrade: { ...change, runsBootScripts: true, offersRender: true },
   install: { ...change, runsBootScripts: true, offersRender: true, worksWithoutCluster: true },
   adopt: { ...change, runsBootScripts: true, keys: "fetch" },

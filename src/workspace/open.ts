@@ -5,6 +5,7 @@
 
 import { type ChangeableAssets, changeableAssets } from "../assets/change_assets.ts";
 import { checkAssets } from "../assets/check_assets.ts";
+import type { HideOldSecrets } from "../assets/preview_render.ts";
 import { repairRotations } from "../assets/repair_rotations.ts";
 import { AssetsError, DefinitionError, HakubeError } from "../errors.ts";
 import type { Finding } from "../finding.ts";
@@ -16,6 +17,7 @@ import { findForgedScripts } from "./forged_scripts.ts";
 import { findOutsideFiles, findUnapproved } from "./inputs/approved_files.ts";
 import { guardInputs } from "./inputs/guard_inputs.ts";
 import type { RenderTarget } from "./inputs/input_files.ts";
+import { oldSecretHider } from "./inputs/old_secrets.ts";
 import {
   checkDefinitionText,
   type DefinitionText,
@@ -44,12 +46,15 @@ export interface Workspace extends LoadedDefinition, RenderTarget {
    * it.
    */
   readonly findings: readonly (Finding & { readonly isMinor?: boolean })[];
+  readonly hideOldSecrets: HideOldSecrets;
 }
+
+type UnguardedWorkspace = Omit<Workspace, "hideOldSecrets">;
 
 /**
  * Opens what a command needs.
  * @param path of the definition, or `-` for standard input
- * @throws DefinitionError, AssetsError; UsageError if the definition does not exist, or would copy a secret
+ * @throws DefinitionError, also if it would copy a secret; AssetsError; UsageError if the definition does not exist
  */
 export async function openWorkspace(
   path: string,
@@ -61,21 +66,23 @@ export async function openWorkspace(
     await readDefinitionText(path, context.ports.files, context.readInput);
   const [own = "", theirs] = needs.survivesConflicts ? conflictSides(written.text) : [written.text];
   const text = { ...written, text: own };
-  const open = (copiesIn?: string): Promise<Workspace> =>
+  const open = (copiesIn?: string): Promise<UnguardedWorkspace> =>
     openWith(path, needs, { ...options, text, copiesIn }, context);
   const workspace =
     await (needs.inputs === "unused" ? withFallback(options.assetsDir, open) : open());
+  const guarded = needs.inputs === "guarded" ? await guardInputs(workspace, context) : undefined;
   const findings = [
     ...theirs === undefined
       ? []
       : [{ message: `${text.file} has a conflict from Git, so hakube uses its first side` }],
     ...workspace.findings,
-    ...needs.inputs === "guarded" ? await guardInputs(workspace, context) : [],
+    ...guarded?.warnings ?? [],
     ...needs.inputs === "guarded" && !needs.writesAssets
       ? await nameShownFiles(workspace, context)
       : [],
   ];
-  return Object.assign(workspace, { findings });
+  const hideOldSecrets = oldSecretHider(workspace.definition, guarded?.secrets ?? []);
+  return Object.assign(workspace, { findings, hideOldSecrets });
 }
 
 /** A review asks no questions, but people pass its output on. */
@@ -96,7 +103,7 @@ async function openWith(
     readonly copiesIn: string | undefined;
   },
   context: WorkspaceContext,
-): Promise<Workspace> {
+): Promise<UnguardedWorkspace> {
   const { assetsDir, allowTwoMasters = false, copiesIn } = options;
   const { versions, changesSettings = false } = needs;
   const assets = versions && !options.overwriteSecrets
@@ -139,8 +146,8 @@ async function loadAssets(
 /** Opens with the user's files. If that fails, it tries their copies in the assets, and warns if these work. */
 async function withFallback(
   assetsDir: string,
-  open: (copiesIn?: string) => Promise<Workspace>,
-): Promise<Workspace> {
+  open: (copiesIn?: string) => Promise<UnguardedWorkspace>,
+): Promise<UnguardedWorkspace> {
   try {
     return await open();
   } catch (error) {

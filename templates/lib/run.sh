@@ -19,7 +19,7 @@ run() {
 assert_ready_to_install() {
   local name
   for name in "${transient_secrets[@]}"; do assert_sent "$name"; done
-  for name in {mirror,package,containerd,pki,snapshot}_secrets; do if_listed "$name" assert_sent; done
+  for name in {mirror,package,containerd,pki,snapshot,host_settings}_secrets; do if_listed "$name" assert_sent; done
   for name in "${own_hooks[@]}"; do check_only=yes in_new_shell "$name" || exit 2; done
 }
 

@@ -316,7 +316,10 @@ Deno.test("validate names what is wrong in a directory, a kustomization or a fil
     [kustomization("resources: [b.yaml]"), /error: .*does not exist/],
     [kustomization("helmCharts: [{ name: a }]"), /error: .*has Helm charts/],
     [kustomization("secretGenerator: [{ envs: [.env] }]"), /error: .*makes a Secret of ".env"/],
-    [kustomization("secretGenerator: [{ literals: [a=b] }]"), /warning: .*has a Secret/],
+    [
+      kustomization("secretGenerator: [{ literals: [a=b] }]"),
+      /error: .*contains a secretGenerator/,
+    ],
   ];
   for (const [texts, expected] of directories) {
     assert.match((await hakube(withDirectory, texts)).said, expected);

@@ -19,6 +19,7 @@ const secrets = {
   "./objects.yaml": `{ apiVersion: v1, kind: Secret, metadata: { name: a }, stringData: { a: '${
     marker("objects")
   }' } }\n`,
+  "./host.key": `${marker("host")}\n`,
   "./login": `${marker("login-key")}\n`,
 };
 
@@ -32,6 +33,8 @@ const keys = {
     s3: { url: "https://s3.example/backups", credentialsFile: "./s3.login" },
   },
   hooks: { cloudProvider: "external", cloudProviderConfig: "./cloud.conf" },
+  autoscaling: undefined,
+  host: { files: { "/etc/app/key": { secretFile: "./host.key" } } },
   addons: [
     {
       name: "shop",

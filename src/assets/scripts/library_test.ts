@@ -211,7 +211,7 @@ const optional = new Set([
   ...["mirror_files", "mirror_secrets", "mirror_lists", "mirror_is_usable", "use_mirrors"],
   ...["install_from_pack", "write_mirror_lists", "pack_apt_options", "machines_may_join"],
   ...["mirror_server_runs", "start_mirror_server"],
-  ...["host_settings_files", "try_hook"],
+  ...["host_settings_files", "host_settings_secrets", "try_hook"],
   ...["expired_key_options", "ignore_key_dates", "rollback_apt_options"],
   ...["known_masters_are_reported", "report_known_masters"],
   ...["without_haproxy_service", "start_early_downloads", "download_network_early"],

@@ -41,7 +41,7 @@ export async function prepareRender(
   const renderScript = await assetScripts(spec, ports.files);
   return {
     workspace,
-    preview: () => previewRender(spec, renderScript, assetsDir, ports),
+    preview: () => previewRender(spec, renderScript, assetsDir, ports, workspace.hideOldSecrets),
     write: async (options) => {
       const seen = await readSeenChanges(ports.files, assetsDir);
       const report = await renderAssets(spec, renderScript, assetsDir, ports, options);

@@ -57,10 +57,14 @@ async function contentFromUser(
   spec: ClusterSpec,
   source: SecretSource,
   assets: Pick<UnverifiedAssets, "read">,
-  { credentials, cloudConfig }: UserSecrets,
+  { credentials, cloudConfig, hostFiles }: UserSecrets,
 ): Promise<{ readonly origin: string; readonly content: Uint8Array | string } | undefined> {
   if (source.kind === "cloud-config") {
     return cloudConfig && { origin: "cloudProviderConfig", content: cloudConfig };
+  }
+  if (source.kind === "host-file") {
+    const content = hostFiles?.get(source.reference);
+    return content && { origin: source.reference, content };
   }
   if ("credentialsFile" in source) {
     const login = loginOf(source, credentials);

@@ -19,7 +19,6 @@ import { checkAcrossAddons, type ReadAddon } from "./check_across_addons.ts";
 import { whenApplied } from "./when_applied.ts";
 import { findSecretProblem } from "../addons/secret_problem.ts";
 import { mergeValues, readValues } from "../addons/read_values.ts";
-import { readYaml } from "../../formats/read_yaml.ts";
 
 /** Reads the local manifests and charts by the rules of kubectl and Helm. That takes time, so not every command does it. */
 export function checkAddonSources(
@@ -44,7 +43,6 @@ export function checkAddonSources(
   });
   return [
     ...findings,
-    ...read.flatMap(checkSecrets),
     ...read.flatMap(checkRepeats),
     ...checkAcrossAddons(definition, read),
   ];
@@ -97,7 +95,7 @@ function checkManifest(
     : checkText(path, source.reference, "");
 }
 
-/** Only a master builds it, so its objects are not known here. But each resource is a manifest, and any file can have a Secret. */
+/** Only a master builds it, so its objects are not known here. But each resource is a manifest. */
 function checkKustomization(
   path: JsonPath,
   { files }: ManifestFiles,
@@ -118,13 +116,7 @@ function checkKustomization(
         ),
       ];
     }
-    const documents = /secret/i.test(text) &&
-        readYaml(text, { rules: "kubernetes", allowsRepeatedKeys: true }).documents ||
-      [];
-    const hasSecret = documents.flatMap(itemsOf).some((one) =>
-      isFilledSecret(one) || valueAt(one, ["secretGenerator", 0])
-    );
-    return hasSecret ? [secretWarning(path, `${quote(name)} in the kustomization`)] : [];
+    return [];
   });
 }
 
@@ -254,24 +246,6 @@ function checkSecretFile(path: JsonPath, addon: Addon, deps: DefinitionDeps): Fi
       found.hint,
     ),
   ];
-}
-
-function checkSecrets({ addon: { source }, path, objects }: ReadAddon): FindingAt[] {
-  const secret = objects.find(isFilledSecret);
-  if (secret === undefined) return [];
-  const index = source.from === "objects" ? source.objects.findIndex((one) => one === secret) : -1;
-  const subject = "reference" in source ? `manifest ${quote(source.reference)}` : "the manifest";
-  return [secretWarning(index < 0 ? path : [...path, index], subject)];
-}
-
-function isFilledSecret(object: unknown): boolean {
-  return valueAt(object, ["kind"]) === "Secret" &&
-    ["data", "stringData"].some((key) => Object.keys(valueAt(object, [key]) ?? {}).length > 0);
-}
-
-function secretWarning(path: JsonPath, subject: string): FindingAt {
-  const message = `${subject} has a Secret, but hakube diff and inspect show it`;
-  return warningAt(path, "addon-secret", message, "move the Secret into secretFile");
 }
 
 /** kubectl applies both without a word. Two add-ons may share an object, because each one keeps its own fields. */

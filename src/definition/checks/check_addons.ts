@@ -28,7 +28,6 @@ export function checkAddons(draft: DefinitionDraft, deps: DefinitionDeps): Findi
       ...checkChart([...path, "chart"], addon, deps),
       ...checkManifest([...path, "manifest"], addon, deps),
       ...checkValuesFiles([...path, "values"], addon, deps),
-      ...checkSecretFile([...path, "secretFile"], addon.secretFile, draft, deps),
       ...checkTimeout([...path, "timeout"], addon.timeout),
     ];
   });
@@ -180,31 +179,6 @@ function checkValuesFiles(
       ? error(`is encrypted with ${program}`, decryptHint)
       : error("is not UTF-8", "save it as UTF-8");
   });
-}
-
-/** Local charts, manifests and values are copied into the assets, which many users keep in Git. */
-function checkSecretFile(
-  path: JsonPath,
-  file: string | undefined,
-  { addons = [] }: DefinitionDraft,
-  { localPath, localChart, manifestDirectory }: DefinitionDeps,
-): FindingAt[] {
-  if (file === undefined) return [];
-  const isCopiedWith = (source: string): boolean => {
-    const [path, directory] = [localPath(file), `${localPath(source)}/`];
-    const { files } = manifestDirectory(source)?.content ?? localChart(source);
-    // The chart's .helmignore can leave it out.
-    return `${path}/` === directory ||
-      path.startsWith(directory) &&
-        (files?.has(path.slice(directory.length)) ?? false);
-  };
-  const source = addons.flatMap((addon): unknown[] =>
-    [addon?.chart ?? addon?.manifest, addon?.values].flat()
-  )
-    .find((one) => typeof one === "string" && isCopiedWith(one));
-  if (source === undefined) return [];
-  const message = `secretFile ${quote(file)} would be copied into the assets with ${quote(source)}`;
-  return [errorAt(path, "secret-in-addon", message, "move it next to the definition")];
 }
 
 function checkTimeout(path: JsonPath, timeout: string | undefined): FindingAt[] {

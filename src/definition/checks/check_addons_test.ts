@@ -51,26 +51,11 @@ Deno.test("local charts and manifests are checked", () => {
     manifest(`${map}---\n${map}data: { a: b }\n`),
     "warning:addon-repeated-object /manifest",
   );
-  const secrets = [
-    `${start("Secret")}stringData: # the login\n  a: b\n`,
-    JSON.stringify({
-      apiVersion: "v1",
-      kind: "SecretList",
-      items: [{ metadata: { name: "a" }, data: { a: "" } }],
-    }),
-  ];
-  for (const text of secrets) assert.equal(manifest(text), "warning:addon-secret /manifest");
   const chart = (path: string, ...bytes: number[]) =>
     rules({ name: "web", chart: "./web" }, {
       localChart: () => ({ files: new Map([[path, new Uint8Array(bytes)]]) }),
     });
   assert.deepEqual([chart("Chart.yaml"), chart("", 0x1f, 0x8b)], ["", ""]);
   for (const path of ["values.yaml", ""]) assert.equal(chart(path), "addon-file /chart");
-  const localChart = () => ({
-    files: new Map(["Chart.yaml", "a.yaml"].map((path) => [path, new Uint8Array()])),
-  });
-  const secret = (secretFile: string) =>
-    rules({ name: "web", chart: "./web", secretFile }, { localChart });
-  assert.deepEqual(["./web.yaml", "./web/a.yaml"].map(secret), ["", "secret-in-addon /secretFile"]);
   assert.equal(rules({ name: "web", chart: "./none" }), "addon-file /chart");
 });

@@ -3,7 +3,6 @@ import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, type FindingAt } from "../finding.ts";
 import type { JsonPath } from "../json_path.ts";
 import { formatLimit, isLargerThan, maxHookSize } from "../limits.ts";
-import { secretProblem } from "./check_hooks.ts";
 import { pathHint } from "./path_hint.ts";
 
 /** Finds the reason why a file of the user cannot become part of a boot script. */
@@ -20,7 +19,7 @@ export function checkCopiedFile(
   if (text === undefined) {
     return errorAt(path, rule, `cannot read ${quote(reference)}`, pathHint(reference));
   }
-  const problem = secretProblem(text) ?? textProblem(text);
+  const problem = textProblem(text);
   return problem === undefined ? undefined : errorAt(path, rule, `${quote(reference)} ${problem}`);
 }
 

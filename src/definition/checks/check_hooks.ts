@@ -55,8 +55,7 @@ function checkHook(draft: DefinitionDraft, kind: HookKind, deps: DefinitionDeps)
     return isLargerThan(hookText, maxHookSize) ? [whenApplied(tooLarge, deps)] : [];
   }
   const hint = hookText.includes("\r") ? lineEndHint : undefined;
-  const error = errorAt(path, "hook-text", `${subject} ${problem}`, hint);
-  return [scriptProblem(hookText) === undefined ? whenApplied(error, deps) : error];
+  return [errorAt(path, "hook-text", `${subject} ${problem}`, hint)];
 }
 
 const lineEndHint = 'save it with LF line endings; for Git, add "*.sh eol=lf" to .gitattributes';
@@ -79,27 +78,11 @@ function missingHook(
 // These characters change the text direction. They can make a script look different from what bash runs.
 const directionMark = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/;
 
-/** Texts that only occur in files with secrets. */
-const secrets: readonly (readonly [RegExp, string])[] = [
-  [/PRIVATE KEY-----|client-key-data:|AGE-SECRET-KEY-1|PuTTY-User-Key-File/, "a private key"],
-  [/aws_secret_access_key\s*=\s*["']?[A-Za-z0-9+/]{40}/i, "an AWS access key"],
-];
-
 /**
  * Finds the reason why a text cannot be part of a boot script.
  * @returns the end of the sentence `hook "x" ...`, or undefined if the text is usable
  */
 export function hookTextProblem(text: string): string | undefined {
-  return scriptProblem(text) ?? secretProblem(text);
-}
-
-/** @returns the end of a sentence about a text that contains a secret, or undefined */
-export function secretProblem(text: string): string | undefined {
-  const secret = secrets.find(([pattern]) => pattern.test(text))?.[1];
-  return secret && `contains ${secret}, but boot scripts are not kept secret`;
-}
-
-function scriptProblem(text: string): string | undefined {
   if (text.trim() === "") return "is empty";
   if (text.includes("\0")) return "contains a NUL character";
   // The decoder's replacement for invalid bytes.

@@ -62,14 +62,6 @@ Deno.test("hookTextProblem() describes the problem", () => {
     ["echo \ufffd", "is not UTF-8"],
     ["echo\r\n", "has Windows line endings, which bash does not accept"],
     ["echo \u202e", "contains invisible characters that change the text direction"],
-    [
-      "-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl\n",
-      "contains a private key, but boot scripts are not kept secret",
-    ],
-    [
-      `[default]\naws_secret_access_key = ${"aB3/".repeat(10)}\n`,
-      "contains an AWS access key, but boot scripts are not kept secret",
-    ],
     ["#!/usr/bin/python3\n", "is not a bash script, according to its first line"],
   ];
   for (const [text, message] of wrong) equal(hookTextProblem(text), message);

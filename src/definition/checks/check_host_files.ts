@@ -1,67 +1,49 @@
-import { normalize } from "node:path/posix";
-import { quote } from "../../text.ts";
 import { type DefinitionDraft, draftHosts } from "../definition_draft.ts";
 import type { DefinitionDeps } from "../definition_deps.ts";
-import { fileReferences, pathsOfKind } from "../file_references.ts";
 import { errorAt, type FindingAt } from "../finding.ts";
+import type { JsonPath } from "../json_path.ts";
 import { checkCopiedFile } from "./check_copied_file.ts";
-import { whenApplied } from "./when_applied.ts";
 
-/** Checks that the files in `host` can become part of the boot scripts. */
+/** Checks that the files in `host` can reach the nodes. */
 export function checkHostFiles(draft: DefinitionDraft, deps: DefinitionDeps): FindingAt[] {
   // With an anchor, hundreds of nodes can name the same file.
   const checked = new Set<string>();
-  const secretFiles = pathsOfKind(fileReferences(draft), "secret").map(normalize);
   return draftHosts(draft).flatMap(({ path: owner, host }) =>
     Object.entries(host.files ?? {}).flatMap(([target, file]) => {
-      const reference = typeof file === "object" ? file.source : file;
-      if (reference === undefined || checked.has(reference)) return [];
-      checked.add(reference);
       const path = [...owner, "files", target];
-      const unusable = checkCopiedFile(path, "host-file", reference, deps);
-      if (unusable !== undefined) return [unusable];
-      if (secretFiles.includes(normalize(reference))) {
-        return [
-          errorAt(
-            path,
-            "host-file",
-            `${
-              quote(reference)
-            } is a secret file of this definition, but boot scripts are not kept secret`,
-          ),
-        ];
-      }
-      const line = (deps.fileText(reference) ?? "").split("\n").findIndex(hasLogin) + 1;
-      if (line === 0) return [];
-      const message = `${
-        quote(reference)
-      } has a password or a key in line ${line}, but boot scripts are not kept secret`;
-      const hint =
-        "copy this file to the nodes yourself; for a registry, use credentialsFile in mirrors.images";
-      return [whenApplied(errorAt(path, "host-file", message, hint), deps)];
+      const problems = typeof file === "object" ? checkKeys(path, Object.keys(file), draft) : [];
+      const reference = typeof file === "object" ? file.source : file;
+      if (problems.length > 0 || reference === undefined || checked.has(reference)) return problems;
+      checked.add(reference);
+      return checkCopiedFile(path, "host-file", reference, deps) ?? [];
     })
   );
 }
 
-const secretName =
-  'password(?:_in)?|_pass|authtok|passphrase|secret|token|psk|authorization|["\\s]auth' +
-  "|(?:private|preshared|api|auth|secret|access)[_-]?key";
-
-/** Switches, timeouts, paths, variables and functions have such names too. */
-const harmlessValue = "[/$]|(?:yes|no|true|false|none|on|off|null|\\d{1,5})\\b|[\\w.]{1,80}\\(";
-
-const logins: readonly RegExp[] = [
-  new RegExp(
-    `(?:${secretName})["']?\\s{0,80}[=:]\\s{0,80}["']?(?!${harmlessValue})[^\\s"']{4}`,
-    "i",
-  ),
-  /^\s*(?:password|bindpw) \S+$/,
-  /\bkey ?= ?[A-Za-z0-9+/]{30}/,
-  /\blogin \S{1,200} password \S/,
-  /:\/\/[^\s/:@]{1,200}:[^\s/@$]{1,200}@/,
-];
-
-/** The files of many packages have example passwords in their comments. */
-function hasLogin(line: string): boolean {
-  return !/^\s*[#;]/.test(line) && logins.some((pattern) => pattern.test(` ${line}`));
+/** @param keys of an entry in its long form */
+function checkKeys(path: JsonPath, keys: readonly string[], draft: DefinitionDraft): FindingAt[] {
+  const target = `${path.at(-1)}`;
+  const error = (message: string, hint: string): FindingAt[] => [
+    errorAt(path, "host-file", message, hint),
+  ];
+  const isSecret = keys.includes("secretFile");
+  if (isSecret === keys.includes("source")) {
+    return error(
+      `${target} ${isSecret ? 'has both "source" and' : 'needs "source" or'} "secretFile"`,
+      "name your file in secretFile if it has a secret, and otherwise in source",
+    );
+  }
+  if (!isSecret) return [];
+  // The checks that keep a disk from hiding data have to read the unit.
+  if (target.endsWith(".mount")) {
+    return error(
+      `the mount unit ${target} cannot be a secretFile`,
+      "use host.mounts, and name a secret file on the node with the option credentials=",
+    );
+  }
+  if (path[0] !== "host" || draft.autoscaling === undefined) return [];
+  return error(
+    `machines that join by themselves cannot get the secret ${target}, because others can read their user data`,
+    "move this entry into the key host of each master and worker that needs it",
+  );
 }

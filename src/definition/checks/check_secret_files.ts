@@ -1,5 +1,6 @@
 import {
   type DefinitionDraft,
+  draftHosts,
   draftMirrors,
   draftNodes,
   draftRemotes,
@@ -37,6 +38,14 @@ export function checkSecretFiles(draft: DefinitionDraft, deps: DefinitionDeps): 
     ...(isFile ? checkFile(["hooks", "cloudProviderConfig"], config, deps) : []),
     ...(draft.addons ?? []).flatMap(({ secretFile: file } = {}, index) =>
       file === undefined ? [] : checkFile(["addons", index, "secretFile"], file, deps)
+    ),
+    ...draftHosts(draft).flatMap(({ path, host }) =>
+      Object.entries(host.files ?? {}).flatMap(([target, entry]) => {
+        const file = typeof entry === "object" ? entry.secretFile : undefined;
+        return file === undefined
+          ? []
+          : checkFile([...path, "files", target, "secretFile"], file, deps);
+      })
     ),
   ];
 }

@@ -5,13 +5,19 @@ import { file } from "./file_key.ts";
 
 /** The long form of an entry in `host.files`. */
 export const hostFileSchema = object({
-  source: required(file("text", true), {
-    meaning: "Your file, relative to the definition.",
+  source: optional(file("text", true), {
+    meaning: "Your file, relative to the definition. It becomes part of the boot scripts.",
     example: "./multipath.conf",
+  }),
+  secretFile: optional(file("secret"), {
+    meaning: "In the place of `source`: your file with a secret, with mode 0600 or encrypted " +
+      "with age. It is not copied into the assets, and the node gets it byte for byte.",
+    example: "./wg0.key",
   }),
   mode: optional(text("file-mode"), {
     meaning:
-      "Permissions of the file, which belongs to root. Other users must not be able to write it.",
+      "Permissions of the file, which belongs to root. Other users must not be able to write it. " +
+      "For a `secretFile`, the default is `0600`.",
     default: "0644",
     example: "0755",
   }),
@@ -65,8 +71,8 @@ export const hostSchema = object({
     example: { "vm.max_map_count": 262144 },
   }),
   files: optional(z.record(text("path"), z.union([file("text", true), hostFileSchema])), {
-    meaning: "Text files, by their path on the node. They become part of the boot scripts, so " +
-      "they must not contain secrets.",
+    meaning: "Files, by their path on the node. They become part of the boot scripts, except " +
+      "for a `secretFile`.",
     example: { "/etc/multipath.conf": "./multipath.conf" },
   }),
   mounts: optional(z.array(mountSchema).max(50), {

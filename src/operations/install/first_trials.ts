@@ -1,4 +1,5 @@
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
+import { allHostFiles } from "../../definition/host_settings.ts";
 
 /**
  * Lets one new machine prove that hakube can still log in with a file of `host`, before other new machines get that file.
@@ -12,7 +13,7 @@ export class FirstTrials {
   constructor(nodes: readonly NodeDefinition[]) {
     const trials = new Map<string, Promise<boolean>>();
     for (const { nodeName, host } of nodes) {
-      const files = (host?.files ?? []).filter(({ path }) =>
+      const files = allHostFiles(host).filter(({ path }) =>
         !/\.mount$|^\/etc\/containerd\//.test(path)
       )
         .map(({ path, reference }) => `${path} ${reference}`);

@@ -2,7 +2,8 @@ import { sha256 } from "../../assets/digest.ts";
 import { findEntry } from "../../cluster/compare/compare_host.ts";
 import type { NodeInEffect } from "../../cluster/facts/node_in_effect.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
-import type { HostSettings } from "../../definition/host_settings.ts";
+import { allHostFiles, type HostSettings } from "../../definition/host_settings.ts";
+import type { UserSecrets } from "../../runs/bundle.ts";
 import { nodePaths } from "../../spec/node_paths.ts";
 import type { NodeSpec } from "../../spec/spec.ts";
 import { hostEntries, type HostEntry } from "../../spec/steps/host_settings.ts";
@@ -12,14 +13,16 @@ export function hostChanges(
   definition: ClusterDefinition,
   { node: { host } }: NodeSpec,
   found: NodeInEffect,
+  { hostFiles }: UserSecrets,
 ): string[] {
   const wanted = hostEntries(host);
   const isDone = (entry: HostEntry): boolean => {
     const last = findEntry(found.host, entry);
-    const file = host?.files.find(({ path }) => path === entry.name);
+    const file = allHostFiles(host).find(({ path }) => path === entry.name);
     if (file === undefined) return last?.value === entry.value;
     const { sha256: digest, mode } = found.files.get(file.path) ?? {};
-    return last !== undefined && digest === sha256(file.text) && mode === file.mode;
+    const content = host?.files.find((one) => one === file)?.text ?? hostFiles?.get(file.reference);
+    return last !== undefined && digest === sha256(content ?? "") && mode === file.mode;
   };
   return [
     ...wanted.filter((entry) => !isDone(entry)).map((entry) =>

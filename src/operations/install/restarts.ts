@@ -61,7 +61,7 @@ export async function describeRestarts(
     manifest.files[sharedScriptPath(definition, `lib/${file}`)];
   const joined = await observeJoined(cluster, nodes);
   const changes = joined.flatMap(([nodeSpec, found]) =>
-    (found ? hostChanges(definition, nodeSpec, found) : []).map((text) => ({
+    (found ? hostChanges(definition, nodeSpec, found, cluster.userSecrets) : []).map((text) => ({
       text,
       name: nodeSpec.node.nodeName,
     }))
@@ -72,7 +72,7 @@ export async function describeRestarts(
       name: nodeSpec.node.nodeName,
     }))
   );
-  const [[first] = [], ...later] = riskyOrder(definition, joined);
+  const [[first] = [], ...later] = riskyOrder(cluster, joined);
   return [
     ...[...Map.groupBy(changes, ({ text }) => text)].map(([text, all]) =>
       `${listNames(all.map(({ name }) => name), 5)}: ${text}`
@@ -127,13 +127,16 @@ export async function orderRiskyRuns(
   cluster: LiveCluster,
   nodes: readonly NodeDefinition[],
 ): Promise<string[][]> {
-  return riskyOrder(cluster.spec.definition, await observeJoined(cluster, nodes));
+  return riskyOrder(cluster, await observeJoined(cluster, nodes));
 }
 
-function riskyOrder(definition: ClusterDefinition, joined: readonly JoinedNode[]): string[][] {
+function riskyOrder(
+  { spec: { definition }, userSecrets }: LiveCluster,
+  joined: readonly JoinedNode[],
+): string[][] {
   const risky = joined.filter(([nodeSpec, found]) =>
     !found || restartsContainerd(nodeSpec, found) ||
-    hostChanges(definition, nodeSpec, found).length > 0
+    hostChanges(definition, nodeSpec, found, userSecrets).length > 0
   );
   const { master = [], worker = [] } = Object.groupBy(
     risky.map(([{ node }]) => node),

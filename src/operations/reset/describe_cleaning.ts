@@ -1,6 +1,7 @@
 /** What a plan says about the cleaning of machines, beyond the obvious: people lose files or their login by these. */
 
 import type { NodeDefinition } from "../../definition/cluster_definition.ts";
+import { allHostFiles } from "../../definition/host_settings.ts";
 import { emptiedDirectories } from "../../definition/host_mounts.ts";
 import { linesIf } from "../../text.ts";
 
@@ -19,12 +20,12 @@ const sshdFile = /^\/etc\/(?:ssh\/sshd_config|systemd\/system\/sshd?\.(?:service
 /** The end of a node's line in the plan. */
 export function cleaningNote(node: NodeDefinition | undefined, purgePackages: boolean): string {
   if (node?.host === undefined) return "";
-  const { host: { mounts, files }, ssh: { port } } = node;
+  const { host: { mounts }, ssh: { port } } = node;
   const disks = mounts.filter(({ path }) => emptied(purgePackages).includes(path));
   return [
     ...disks.map(({ path }) => `, delete everything on the disk at ${path}`),
     ...linesIf([
-      port !== 22 && files.some(({ path }) => sshdFile.test(path)),
+      port !== 22 && allHostFiles(node.host).some(({ path }) => sshdFile.test(path)),
       `, put back its old settings of sshd, which may close port ${port}`,
     ]),
   ].join("");

@@ -1,4 +1,4 @@
-import type { HostSettings } from "../../definition/host_settings.ts";
+import { allHostFiles, type HostSettings } from "../../definition/host_settings.ts";
 import { nodePaths } from "../node_paths.ts";
 import type { FileSpec } from "../spec.ts";
 import { filesForMounts } from "./mounts_at_boot.ts";
@@ -44,7 +44,7 @@ export function hostEntries(host: HostSettings | undefined): HostEntry[] {
   });
   return [
     ...host.packages.map((name) => entry("package", name, "installed")),
-    ...host.files.map(({ path, restart }) => entry("file", path, restart)),
+    ...allHostFiles(host).map(({ path, restart }) => entry("file", path, restart)),
     ...host.modules.map((name) => entry("module", name, "loaded")),
     ...Object.entries(host.sysctl).map(([name, value]) => entry("sysctl", name, `${value}`)),
     ...host.services.map((name) => entry("service", name, "active and enabled")),

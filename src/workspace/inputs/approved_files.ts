@@ -9,8 +9,8 @@ import { mayComeFromGit, WorkTrees } from "../../git/work_trees.ts";
 import type { Files } from "../../ports.ts";
 import { assetPaths } from "../../spec/spec.ts";
 import { definitionDirectory, homeDirectory, type WorkspaceContext } from "../context.ts";
-import { areAssetsInGit } from "./guard_inputs.ts";
 import { type InputFile, isInScripts, realPathOf, type RenderTarget } from "./input_files.ts";
+import { areAssetsInGit } from "./private_originals.ts";
 
 /**
  * A file that a definition sends away although it is not part of it: outside its directory, or hidden, like

@@ -1,32 +1,90 @@
 import { dirname, join, relative } from "node:path";
-import { isPrivateAsset } from "../../assets/sealed/sealed_paths.ts";
-import { UsageError } from "../../errors.ts";
+import { identityHint, isPrivateAsset } from "../../assets/sealed/sealed_paths.ts";
+import { errorAt, type FindingAt, limitProblems, toProblem } from "../../definition/finding.ts";
+import { DefinitionError, UsageError } from "../../errors.ts";
 import type { Finding } from "../../finding.ts";
-import { hasOnlyPublicKeys } from "../../formats/public_keys.ts";
 import { ifReadable } from "../../git/repository.ts";
-import { WorkTrees } from "../../git/work_trees.ts";
 import { assetPaths } from "../../spec/spec.ts";
 import { listNames } from "../../text.ts";
 import type { WorkspaceContext } from "../context.ts";
-import { checkCopiedSecrets } from "./copied_secrets.ts";
+import type { LoadedDefinition } from "../load_definition.ts";
+import { type Copy, listCopies, secretForms } from "./copies.ts";
 import { type InputFile, realPathOf, type RenderTarget } from "./input_files.ts";
+import { knownSecretFinder, readKnownSecrets } from "./known_secrets.ts";
+import { checkPrivateOriginals, oldPrivateCopies } from "./private_originals.ts";
+import { findSecret, publicAnnotation } from "./secret_patterns.ts";
+
+/** What is left to do for a definition that copies no secret. */
+export interface GuardedInputs {
+  readonly warnings: readonly Finding[];
+  /** Texts that an older render may have copied. */
+  readonly secrets: readonly string[];
+}
 
 /**
- * Applies the guards that need no answer from the user to all files of a definition. The reader has limited their size, and
- * `approved_files.ts` is about those outside the definition's directory.
- * @throws UsageError if a known secret would leave its place
+ * Refuses a definition that would copy a secret into the scripts and the manifest, which people review and keep in Git.
+ * The reader has limited the size of the files, and `approved_files.ts` is about those outside the definition's directory.
+ * @throws DefinitionError with each key that has such a copy; UsageError if one names a key of the assets
  */
 export async function guardInputs(
-  target: RenderTarget,
+  target: RenderTarget & Pick<LoadedDefinition, "source">,
   context: WorkspaceContext,
-): Promise<Finding[]> {
-  const unchecked = await checkCopiedSecrets(target, context);
-  await assertNoKeyIsNamed(target, context);
-  return [
-    ...unchecked,
-    ...await findPrivateOriginals(target, context),
-    ...findHiddenCharacters(target.inputs),
+): Promise<GuardedInputs> {
+  const copies = await listCopies(target);
+  // The user's files are read even without copies, so that they are hidden from Git before the first commit.
+  const known = await readKnownSecrets(target, copies.length > 0, context);
+  const findKnown = knownSecretFinder(known);
+  const errors = [
+    ...copies.flatMap((copy) => checkCopy(copy, findKnown(copy.text)) ?? []),
+    ...await checkPrivateOriginals(target, context),
   ];
+  if (errors.length > 0) {
+    const { source } = target;
+    // One reason for each key is enough, and a chart can have hundreds of files.
+    const first = [...Map.groupBy(errors, ({ path }) => path.join("/")).values()]
+      .flatMap((same) => same.slice(0, 1));
+    throw new DefinitionError(
+      source.file,
+      limitProblems(first.map((one) => toProblem(one, source))),
+    );
+  }
+  await assertNoKeyIsNamed(target, context);
+  return {
+    warnings: [
+      ...copies.length > 0 && known.unread.length > 0 ? [unreadWarning(known.unread)] : [],
+      ...findHiddenCharacters(target.inputs),
+    ],
+    secrets: [...known.ofUser, ...await oldPrivateCopies(target, context)],
+  };
+}
+
+/** @param original the secret file whose content is in the copy */
+function checkCopy(copy: Copy, original: string | undefined): FindingAt | undefined {
+  const { name, path, use } = copy;
+  const found = original === undefined
+    ? findSecret(copy)
+    : { what: `the secret from "${original}"` };
+  if (found === undefined) return undefined;
+  const message =
+    `${name} contains ${found.what}, but its copy in the assets would not be kept secret`;
+  const hint = secretForms[use];
+  if (found.isObject) {
+    const wayOut = `if anybody may read it, give it the annotation ${publicAnnotation}: "true"`;
+    return errorAt(path, "addon-secret", message, `${hint}; ${wayOut}`);
+  }
+  return path[0] === "addons"
+    ? errorAt(path, "secret-in-addon", message, hint)
+    : errorAt(path, "copied-secret", message, hint);
+}
+
+/** A reviewer has no identity, and must be able to work. */
+function unreadWarning(paths: readonly string[]): Finding {
+  return {
+    message: `hakube cannot read ${
+      listNames(paths, 4)
+    }, so it cannot check that no copy in the assets has this secret`,
+    hint: `for an encrypted file, ${identityHint}`,
+  };
 }
 
 /**
@@ -51,44 +109,6 @@ export async function assertNoKeyIsNamed(
       ]);
     }
   }
-}
-
-/** People keep passwords in files that Git ignores or encrypts. Their copies in the assets would be plain. */
-async function findPrivateOriginals(
-  target: RenderTarget,
-  context: WorkspaceContext,
-): Promise<Finding[]> {
-  // Certificates and public keys are no secret, and neither is what `helm dependency update` downloads.
-  const copied = target.inputs.filter(({ kind, copy, reference }) =>
-    copy !== undefined && kind !== "certificates" &&
-    !/\/(charts\/[^/]+\.tgz|Chart\.lock)$/.test(reference) &&
-    !hasOnlyPublicKeys(new TextDecoder().decode(copy))
-  );
-  const trees = new WorkTrees(context.ports.files, context.environment);
-  if (copied.length === 0 || !await areAssetsInGit(trees, target.assetsDir)) return [];
-  const found: { readonly how: string; readonly reference: string }[] = [];
-  for (const { reference } of copied) {
-    const real = await realPathOf(reference, target, context);
-    const state = await trees.stateOf(real);
-    if (await trees.isFiltered(real)) found.push({ how: "encrypts or filters", reference });
-    else if (state === "ignored" || state === "unknown") {
-      found.push({ how: state === "ignored" ? "ignores" : "may ignore", reference });
-    }
-  }
-  return [...Map.groupBy(found, ({ how }) => how)].map(([how, all]) => ({
-    message: `Git ${how} ${
-      listNames(all.map(({ reference }) => reference), 10)
-    }, but would take the plain copy in ${target.assetsDir}`,
-    hint:
-      "if that is secret, take it out and render again before you commit; an add-on has secretFile for this, and a chart .helmignore",
-  }));
-}
-
-/** Whether Git would take the scripts. */
-export async function areAssetsInGit(trees: WorkTrees, assetsDir: string): Promise<boolean> {
-  return !["outside", "ignored"].includes(
-    await trees.stateOf(join(assetsDir, assetPaths.manifest)),
-  );
 }
 
 /** These change the order in which a reviewer sees a text. The checks of scripts refuse them; data may need them. */

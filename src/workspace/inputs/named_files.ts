@@ -56,7 +56,7 @@ export async function readMoreOfAddons(
   }
   for (
     const reference of pathsOfKind(
-      references.filter(({ path }) => path.at(-1) === "secretFile"),
+      references.filter(({ path }) => path[0] === "addons" && path.at(-1) === "secretFile"),
       "secret",
     )
   ) {

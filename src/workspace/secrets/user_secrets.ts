@@ -23,6 +23,7 @@ export async function readUsableSecrets(
   context: WorkspaceContext,
 ): Promise<UserSecrets & { readonly unusable: readonly UnusableSecret[] }> {
   const [credentials, addonFiles] = [new Map<string, LoginFile>(), new Map<string, Uint8Array>()];
+  const hostFiles = new Map<string, Uint8Array>();
   const unusable: UnusableSecret[] = [];
   let cloudConfig: Uint8Array | undefined;
   for (const secret of secretFiles(definition).filter(({ isUnused }) => !isUnused)) {
@@ -37,13 +38,14 @@ export async function readUsableSecrets(
       } else if (key === "secretFile") {
         const name = `secretFile of the add-on ${addon}`;
         addonFiles.set(addon, await readOrDecrypt(file, name, maxConfigSize, context));
-      } else cloudConfig = await readCloudConfig(file, context);
+      } else if (key === "host.files") hostFiles.set(reference, await readHostFile(file, context));
+      else cloudConfig = await readCloudConfig(file, context);
     } catch (error) {
       if (!(error instanceof HakubeError)) throw error;
       unusable.push({ ...secret, file, error });
     }
   }
-  return { credentials, cloudConfig, addonFiles, unusable };
+  return { credentials, cloudConfig, addonFiles, hostFiles, unusable };
 }
 
 /**
@@ -126,6 +128,16 @@ export function assertAddonSecrets(
 
 /** In bytes. The configuration becomes a Secret, which is limited to 1 MiB. */
 export const maxConfigSize = 512 * 1024;
+
+/** A failed decryption with a redirection leaves an empty file, which would replace the key on each node. */
+async function readHostFile(file: string, context: DecryptionContext): Promise<Uint8Array> {
+  const name = "secretFile in host.files";
+  const bytes = await readOrDecrypt(file, name, maxConfigSize, context);
+  if (bytes.length > 0) return bytes;
+  throw new UsageError(`${name}: "${file}" is empty`, [
+    "write the secret into it, or remove the entry",
+  ]);
+}
 
 /** @throws UsageError when the file is missing, empty or too large, or when other users can read it */
 export async function readCloudConfig(

@@ -13,11 +13,11 @@ readonly before_change=/var/lib/hakube/host-change changed_units=/var/lib/hakube
 host_has_settings() {
   local path unit
   [ ! -e $before_change ] || die 'an earlier change did not finish'
-  host_settings_files file_matches
+  wanted_files file_matches
   assert_entries_are_in_effect
   [ -z "$(dropped_paths)" ] || die "no longer in the definition: $(dropped_paths)"
   while read -r path unit; do
-    if needs_restart "$unit" "$path"; then die "$unit has not loaded $path since it changed"; fi
+    if [ -e "$path" ] && needs_restart "$unit" "$path"; then die "$unit has not loaded $path since it changed"; fi
   done < <(wanted_entries file)
 }
 
@@ -35,7 +35,18 @@ apply_host_settings() {
 # ---------------------------------------------------------------------------------------------------------
 # What the node should have, and what it has
 
-wanted_text() { listed_text host_settings_files "$1"; } # FILE
+# wanted_files FUNCTION: calls it with FILE and MODE for each file, with the content on standard input
+wanted_files() {
+  if_listed host_settings_files "$1"
+  if_listed host_settings_secrets with_sent_secret "$1"
+}
+
+# A restore also works if the user's computer lacks a secret file. The node then keeps what it has.
+with_sent_secret() { # FUNCTION BUNDLED FILE MODE OWNER
+  if [ -f "$bundle/secrets/$2" ]; then "$1" "$3" "$4" <"$bundle/secrets/$2"; fi
+}
+
+wanted_text() { listed_text wanted_files "$1"; } # FILE
 
 wanted_entries() { wanted_text $host_list | sed -n "s/^$1 //p"; } # KIND
 last_entries() { if [ -f $host_list ]; then sed -n "s/^$1 //p" $host_list; fi; } # KIND
@@ -45,6 +56,7 @@ only_mounts() { only_names | sed -n 's,^/etc/systemd/system/,,; /^[^/]*\.mount$/
 wanted_paths() {
   local name
   if_listed host_settings_files print_file_path
+  if_listed host_settings_secrets print_secret_path
   for name in $(wanted_entries sysctl | only_names); do sysctl_path "$name"; done
 }
 
@@ -103,10 +115,10 @@ change_host() {
   mkdir -p $before_change
   touch $changed_units
   for name in $(dropped_paths); do drop_path "$name"; done
-  if_listed host_settings_files write_package_source
+  wanted_files write_package_source
   mapfile -t packages < <(wanted_entries package | only_names)
   install_from_distribution "${packages[@]}"
-  if_listed host_settings_files write_user_file
+  wanted_files write_user_file
   for name in $(wanted_entries module | only_names); do module_is_loaded "$name" || modprobe "$name"; done
   while read -r name value; do set_sysctl "$name" "$value"; done < <(wanted_entries sysctl)
   restart_changed_units
@@ -140,6 +152,8 @@ write_user_file() { # FILE MODE
   if ! (wanted_text "$1" | file_matches "$@") 2>/dev/null || needs_restart "$unit" "$1"; then
     save_path $before_change "$1"
     note_readers "$1" "$unit"
+    # `write` fills this file before it sets the mode, and nobody may open a secret in between.
+    install -D --mode=0600 /dev/null "$1.hakube-new"
     write "$@"
   fi
 }
@@ -217,7 +231,7 @@ start_host_service() { # UNIT
     start_mount "$1"
     # A wrong option has to fail in the trial, and not at the next boot.
     if has_new_options "/etc/systemd/system/$1"; then control_unit reload "$1"; fi
-    disk=$(mount_path "$1") if_listed host_settings_files write_file_on_disk
+    disk=$(mount_path "$1") wanted_files write_file_on_disk
   fi
   if [[ $state == *disabled ]]; then systemctl unmask --quiet "$1" && systemctl enable --quiet "$1"; fi
   control_unit start "$1"

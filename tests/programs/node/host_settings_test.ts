@@ -232,3 +232,47 @@ Deno.test("an undo removes new rules of the firewall, and keeps those that the s
   );
   assert.equal(stdout, "drop\ndrop\ntable inet site\n", stderr);
 });
+
+const bundled = "/run/hakube/bundle/secrets/etc/new/key";
+const withSecret: HostInput = { files: { "/etc/new/key": { secretFile: "a", restart: "reader" } } };
+
+/** Prints the files in which another user could read a secret. */
+const readable =
+  "find /etc /var -type d ! -perm -o=x -prune -o -type f -perm /044 -print0 | xargs -0 grep -l MARKER";
+
+Deno.test("a secret file arrives byte for byte, follows a change, and only root can ever read it", async () => {
+  await using worker = await workerWith(withSecret);
+  await worker.write(bundled, "MARKER-1\0\r\n.");
+  // `chmod` comes after the content.
+  await worker.addProgram("chmod", `${readable} >&2; exec /bin/chmod "$@"`);
+  const { stdout, stderr } = await run(
+    worker,
+    `apply() { call "watch_machine() { ${readable}; $1; }; apply_host_settings; host_has_settings"; }
+    apply true && cmp ${bundled} /etc/new/key && stat --format=%a /etc/new /etc/new/key
+    echo MARKER-2 >${bundled}
+    call host_has_settings || echo differs
+    apply false || head -c 8 /etc/new/key
+    apply true && cat /etc/new/key
+    grep -rl MARKER /etc /var /run/script.sh; grep --count 'restart reader' /run/systemctl`,
+  );
+  assert.equal(stdout, "755\n600\ndiffers\nMARKER-1MARKER-2\n/etc/new/key\n4\n", stderr);
+  assert.doesNotMatch(stderr, /MARKER|key\.hakube-new/);
+});
+
+Deno.test("a secret file stays if a restore lacks it, and goes with its entry or with a reset", async () => {
+  const removals = [
+    "sed -i 's/^host_settings_/unused_/' /run/script.sh; call 'runs_pods() { false; }; apply_host_settings'",
+    "call remove_host_settings",
+  ];
+  for (const removal of removals) {
+    await using worker = await workerWith(withSecret);
+    await worker.write(bundled, "MARKER\n");
+    const { stdout, stderr } = await run(
+      worker,
+      `apply() { call 'watch_machine() { :; }; apply_host_settings; host_has_settings'; }
+      apply; rm ${bundled}; apply && cat /etc/new/key
+      ${removal}; grep -rl MARKER /etc /var`,
+    );
+    assert.equal(stdout, "MARKER\n", stderr);
+  }
+});

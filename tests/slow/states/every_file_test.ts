@@ -88,10 +88,10 @@ for (const { path, use: { kind }, definition, name } of sampleFileKeys()) {
     assert.match(pasted.stderr, /contains the secret from/);
     // A file with nothing but certificates is no secret, whichever key names it.
     const noted = { [name]: `${text}# private\n` };
-    assert.match((await render({ ...noted, ".gitignore": name })).stderr, /warning: Git ignores/);
+    assert.match((await render({ ...noted, ".gitignore": name })).stderr, /error: Git ignores/);
     assert.match(
       (await render({ ...noted, ".gitattributes": `${name} filter=git-crypt` })).stderr,
-      /warning: Git encrypts/,
+      /error: Git encrypts/,
     );
     assert.match((await render({ [name]: `${text}# \u202e\n` })).stderr, /invisible|U\+202E/i);
   });

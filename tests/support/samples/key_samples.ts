@@ -115,6 +115,7 @@ export const sampleFiles: Readonly<Record<string, string>> = {
   "cloud.conf": "[Global]\n",
   "values.yaml": "replicas: 2\n",
   "web.secret.yaml": "password: a-long-secret-word\n",
+  "wg0.key": "a-long-secret-key\n",
   "web.yaml": configMap,
   "chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n",
   "chart/templates/web.yaml": configMap,
@@ -188,8 +189,22 @@ export type SampleKey = SampleObject["keys"][number] & Pick<SampleObject, "defin
 /** Lists all keys of the schema. */
 export function sampleKeys(): SampleKey[] {
   return sampleObjects().flatMap(({ keys, definition }) =>
-    keys.map((key) => ({ ...key, definition: { ...definition, ...entryFor(besides, key.path) } }))
+    keys.map((key) => ({
+      ...key,
+      definition: { ...withoutSource(definition, key.path), ...entryFor(besides, key.path) },
+    }))
   );
+}
+
+/** In `host.files`, `secretFile` takes the place of `source`. */
+function withoutSource(
+  definition: SampleObject["definition"],
+  path: JsonPath,
+): SampleObject["definition"] {
+  const isSecret = path.includes("host") && path.at(-1) === "secretFile";
+  return isSecret
+    ? { ...withValue(definition, path.slice(0, -2), {}), autoscaling: undefined }
+    : definition;
 }
 
 /** The first of {@link sampleFiles} that is at this path, or below it. */
@@ -232,7 +247,9 @@ function completed(
 ): Record<string, unknown> {
   return Object.entries(form.shape).reduce((whole, [name, schema]) => {
     const own = [...path, name];
-    const isNeeded = !(schema instanceof z.ZodOptional) || name === "url" && path[0] === "mirrors";
+    const isNeeded = !(schema instanceof z.ZodOptional) ||
+      name === "url" && path[0] === "mirrors" ||
+      name === "source";
     if (!isNeeded || valueAt(whole, own) !== undefined) return whole;
     return schema instanceof z.ZodObject
       ? completed(schema, own, whole)

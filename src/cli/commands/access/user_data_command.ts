@@ -64,7 +64,12 @@ async function runUserData(
   const { spec, assets } = await openAssets(path, options, context);
   assertAutoscaling(spec.definition);
   warnWithoutRecord(path, { spec, assets }, options, terminal);
-  const secrets = await readUserSecrets(spec.definition, path, context);
+  const secrets = await readUserSecrets(
+    spec.definition,
+    path,
+    context,
+    ({ key, addon }) => addon === undefined && key !== "host.files",
+  );
   const { text, expires, compressedSize } = await createUserData(
     spec,
     ttlHours,

@@ -12,7 +12,6 @@ import { jsonDocument } from "../../../json_document.ts";
 import type { UserSecrets } from "../../../runs/bundle.ts";
 import { createSecretMask } from "../../../runs/secret_mask.ts";
 import { formatCount, linesIf, listNames } from "../../../text.ts";
-import { assertNoKeyIsNamed } from "../../../workspace/inputs/guard_inputs.ts";
 import { needs } from "../../../workspace/needs.ts";
 import { openWorkspace } from "../../../workspace/open.ts";
 import type { CommandContext } from "../../cli_context.ts";
@@ -62,7 +61,6 @@ export async function runAddonsImages(
   }, context);
   const { definition } = workspace;
   const addons = selectAddons(definition, names);
-  await assertNoKeyIsNamed(workspace, context);
   await confirmOutsideFiles(workspace, allowOutsideFiles, context);
   const secrets = await readUsableSecrets(definition, path, context);
   await using renderer = new AddonRenderer(definition, secrets, edited, options);

@@ -1,5 +1,9 @@
 import { sha256 } from "../../../assets/digest.ts";
-import { previewRender, type RenderPreview } from "../../../assets/preview_render.ts";
+import {
+  type HideOldSecrets,
+  previewRender,
+  type RenderPreview,
+} from "../../../assets/preview_render.ts";
 import { assetScripts } from "../../../assets/scripts/asset_scripts.ts";
 import { compareAddons, describeAddonDifference } from "../../../cluster/addons/compare_addons.ts";
 import { compareCluster } from "../../../cluster/compare/compare_cluster.ts";
@@ -63,14 +67,14 @@ export async function runDiff(
   context: CommandContext,
 ): Promise<void> {
   const { ports, terminal } = context;
-  const { spec } = await openFiles(path, options, context);
+  const { spec, hideOldSecrets } = await openFiles(path, options, context);
   const nodes = selectNodes(spec, names);
 
   const renderScript = await assetScripts(spec, ports.files);
-  const preview = await previewRender(spec, renderScript, options.assetsDir, ports);
+  const preview = await previewRender(spec, renderScript, options.assetsDir, ports, hideOldSecrets);
 
   const differences = options.against === "nodes"
-    ? await compareWithNodes(preview, spec, nodes, { ...options, path }, context)
+    ? await compareWithNodes(preview, spec, nodes, { ...options, path, hideOldSecrets }, context)
     : compareWithAssets(preview, spec, names.length === 0 ? undefined : nodes);
 
   const ownWords = wordsOfScripts(spec);
@@ -108,7 +112,7 @@ async function compareWithNodes(
   preview: RenderPreview,
   spec: ClusterSpec,
   nodes: readonly NodeDefinition[],
-  options: DiffOptions & { readonly path: string },
+  options: DiffOptions & { readonly path: string; readonly hideOldSecrets: HideOldSecrets },
   context: CommandContext,
 ): Promise<Differences> {
   // The masters know what the cluster stores.
@@ -118,7 +122,7 @@ async function compareWithNodes(
   const secrets = await readUsableSecrets(spec.definition, options.path, context);
   const names = new Set(namesOf(nodes));
   const failures = [...observed.failures].filter(([name]) => names.has(name));
-  const scripts = await compareScripts(preview, spec, nodes, observed, access);
+  const scripts = await compareScripts(preview, nodes, observed, access, options.hideOldSecrets);
   const codes = [scripts.exitCode, ...failures.map(([, error]) => exitCodeOf(error))].filter(
     Boolean,
   );
@@ -178,10 +182,10 @@ async function compareLiveAddons(
 /** Downloads the last script of a node only if its checksum differs, because most scripts are the same. */
 async function compareScripts(
   preview: RenderPreview,
-  { definition }: ClusterSpec,
   nodes: readonly NodeDefinition[],
   observed: ObservedState,
   access: ReachedNodes,
+  hideOldSecrets: HideOldSecrets,
 ): Promise<Visits<FileDifference>> {
   const changed: NodeDefinition[] = [];
   for (const node of nodes) {
@@ -195,8 +199,14 @@ async function compareScripts(
     const hasRun = session.greeting.scriptSha256 !== "";
     if (!hasRun) session.detach();
     const last = hasRun ? await readLastScript(session) : undefined;
-    const path = scriptPath(definition, name);
-    const difference = scriptDifference(path, last, await preview.script(name), comparer);
+    const path = scriptPath(access.spec.definition, name);
+    const next = await preview.script(name);
+    const difference = scriptDifference(
+      path,
+      last && hideOldSecrets(path, last, next),
+      next,
+      comparer,
+    );
     return difference === undefined ? [] : [difference];
   });
 }

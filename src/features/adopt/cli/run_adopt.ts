@@ -75,7 +75,7 @@ async function importDefinition(
       // Only the complete definition is rendered.
       for (
         const warning of changesSettings
-          ? await guardInputs({ ...loaded, path, assetsDir }, context)
+          ? (await guardInputs({ ...loaded, path, assetsDir }, context)).warnings
           : []
       ) printWarning(warning, terminal);
       return loaded;

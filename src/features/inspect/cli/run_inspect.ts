@@ -40,11 +40,11 @@ export async function runInspect(
   context: CommandContext,
 ): Promise<void> {
   const { ports, terminal } = context;
-  const { spec } = await openFiles(path, options, context);
+  const { spec, hideOldSecrets } = await openFiles(path, options, context);
   const nodes = selectNodes(spec, names);
 
   const renderer = await assetScripts(spec, ports.files);
-  const preview = await previewRender(spec, renderer, options.assetsDir, ports);
+  const preview = await previewRender(spec, renderer, options.assetsDir, ports, hideOldSecrets);
   const inspection = await inspectCluster(spec, nodes, preview, ports);
 
   if (options.html !== undefined) await writePage(inspection, options.html, options, context);

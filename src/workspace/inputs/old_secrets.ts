@@ -1,0 +1,76 @@
+import type { HideOldSecrets } from "../../assets/preview_render.ts";
+import { allNodes, type ClusterDefinition } from "../../definition/cluster_definition.ts";
+import { SecretMask, secretsInFile } from "../../runs/secret_mask.ts";
+import { documentsWithSecret, mayHaveSecret, passwordValues } from "./secret_patterns.ts";
+
+const replacement = "(not shown, because it may be secret)";
+
+/**
+ * A secret that the user has just moved out of a copied file is still in the old assets, and in the last script of each
+ * node. A diff would print it as a removed line.
+ * @param secrets the texts of the user's secret files, and the old copies of files that Git ignores
+ */
+export function oldSecretHider(
+  definition: ClusterDefinition,
+  secrets: readonly string[],
+): HideOldSecrets {
+  const secretPaths = new Set(
+    allNodes(definition).flatMap(({ host }) => host?.secretFiles ?? []).map(({ path }) => path),
+  );
+  const secretLines = new Set(secrets.flatMap(trimmedLines));
+  let mask: SecretMask | undefined;
+  return (path, before, after) => {
+    if (path.startsWith(`${definition.scriptsDir}/lib/`)) return before;
+    const known = mask ??= new SecretMask(secrets, secrets.flatMap(secretsInFile));
+    const kept = new Set(trimmedLines(after));
+    const suspect = new Set([
+      ...before.match(/PRIVATE KEY-----[^]*?(?:-----END|$)/g) ?? [],
+      ...path.includes("/cluster/addons/")
+        ? suspectsInAddon(path, before, after, definition)
+        : hereDocumentsFor(secretPaths, before),
+    ].flatMap(trimmedLines));
+    const passwords = /\/values(?:-\d+)?\.yaml$/.test(path) ? passwordValues(before) : [];
+    return before.replaceAll(/^.+$/gm, (whole) => {
+      const line = whole.trim();
+      if (line === "" || kept.has(line)) return whole;
+      const isSecret = suspect.has(line) || secretLines.has(line) || mayHaveSecret(line) ||
+        known.hide(line) !== line || passwords.some((password) => line.includes(password));
+      return isSecret ? replacement : whole;
+    });
+  };
+}
+
+function trimmedLines(text: string): string[] {
+  return text.split("\n").map((line) => line.trim());
+}
+
+/** The old content of the files that are secret now. The user may have replaced the secret at the same time. */
+function hereDocumentsFor(paths: ReadonlySet<string>, script: string): string[] {
+  if (paths.size === 0) return [];
+  return [...script.matchAll(/ '?(\/[^\s']+)'? \d+ <<'(\w+)'\n([^]*?)^\2$/gm)]
+    .flatMap(([, path = "", , text = ""]) => paths.has(path) ? [text] : []);
+}
+
+/** The Secrets of a manifest, and the values that may have moved into `secretFile`. */
+function suspectsInAddon(
+  path: string,
+  before: string,
+  after: string,
+  { addons }: ClusterDefinition,
+): string[] {
+  const [, name] = /\/cluster\/addons\/([^/]+)\/values(?:-\d+)?\.yaml$/.exec(path) ?? [];
+  if (name === undefined) {
+    return documentsWithSecret(before).filter((one) =>
+      /\bkind"?:\s*["']?Secret|secretGenerator/.test(one)
+    );
+  }
+  if (!addons.some((addon) => addon.name === name && addon.secretFile !== undefined)) return [];
+  // A key that only gets another plain value has not moved.
+  const keyOf = (line: string): string | undefined =>
+    /^[ -]*[\w.-]+:(?= +["']?[\w.-]+["']?\r?$)/.exec(line)?.[0];
+  const old = new Set(before.split("\n"));
+  const changed = new Set(
+    after.split("\n").filter((line) => !old.has(line)).flatMap((line) => keyOf(line) ?? []),
+  );
+  return [...old].filter((line) => !changed.has(keyOf(line) ?? ""));
+}
