@@ -124,7 +124,7 @@ Deno.test("apply reads a definition from standard input once", async () => {
   const input = [await cluster.definition()];
   const readInput = () =>
     Promise.resolve(new TextEncoder().encode(input.pop() ?? assert.fail("read twice")));
-  const words = ["apply", "-", "--assets-dir", "/site/assets"];
+  const words = ["apply", "-", "--assets-dir", "/site/assets", "--yes"];
   const { code, stderr } = await cluster.run(words, { readInput });
   assert.equal(code, 0, stderr);
   assert.equal(operations(cluster), "apply_settings node cluster");

@@ -29,7 +29,9 @@ sshTest("cancel leaves a safe wait, finishes any other step, and install continu
   await declined.until("Stop 2 scripts?");
   await declined.type("n\r");
   assert.equal((await declined.end()).code, 130);
-  assert.deepEqual(await states(site, "--node", "w0"), ["w0 stopped: stopped before step second"]);
+  assert.deepEqual(await states(site, "--node", "w0", "--yes"), [
+    "w0 stopped: stopped before step second",
+  ]);
   assert.equal((await master.shell("test -e /run/hakube/stop")).code, 1, "m0 was not asked");
 
   const canceled = site.hakube("cancel", "--yes");

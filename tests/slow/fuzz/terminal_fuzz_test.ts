@@ -40,6 +40,7 @@ import { fc } from "../../support/property/fast_check.ts";
 import { fuzz } from "../../support/property/fuzz.ts";
 import { anyText } from "./mutations.ts";
 import { readSafely } from "./reading.ts";
+import { withYes } from "../../support/with_yes.ts";
 
 /** Sends hostile text from every place where a node can speak, and checks what reaches the terminal. */
 
@@ -317,7 +318,7 @@ Deno.test("no command prints control characters of an attacker who has root on a
       const replaces = () => (ports.random.bytes(1)[0] ?? 0) < replacements;
       const pem = certificate.toString("pem");
       const ssh = hostileSsh({ spec, words, replaces, start, caSha256, pem });
-      const args = [...command, "--file", definitionPath, ...(json ? ["--json"] : [])];
+      const args = [...withYes(command), "--file", definitionPath, ...(json ? ["--json"] : [])];
       const { stdout, stderr } = await runInProcess(args, { files: copyOf(site), ssh });
       // The text of a log or script is what the node says.
       if (/^(?:logs|diff)$/.test(command[0] ?? "")) assert.doesNotMatch(stdout, unsafe);

@@ -13,6 +13,7 @@ import { SeededRandom } from "../../support/fakes/seeded_random.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
 import { typingPrompter } from "../../support/fakes/typing_prompter.ts";
 import { documentsIn } from "../../support/json_documents.ts";
+import { withYes } from "../../support/with_yes.ts";
 
 /** Tests `hakube assets recover` with simulated nodes. */
 
@@ -30,7 +31,7 @@ async function install(changes: object = {}) {
     // Snapshots have the time in their names.
     await cluster.clock.sleep(1);
     const { code, stdout, stderr } = await cluster.run([
-      ...line.split(" "),
+      ...withYes(line.split(" ")),
       "--file",
       "/site/cluster.json",
     ], { random });
