@@ -50,9 +50,12 @@ export function assertSeparateCAs(
   }
 }
 
-/** Whether a server that trusts the first CA accepts the clients of the second. */
+/**
+ * Whether a server that trusts the first CA accepts the clients of the second. The issuer's name decides, because
+ * Deno's `verify()` throws for some curves.
+ */
 function accepts(trusted: CAFile, other: CAFile): boolean {
-  const { publicKey } = new X509Certificate(trusted.pem);
-  const certificate = new X509Certificate(other.pem);
-  return certificate.publicKey.equals(publicKey) || certificate.verify(publicKey);
+  const ca = new X509Certificate(trusted.pem);
+  const { publicKey, issuer, subject } = new X509Certificate(other.pem);
+  return publicKey.equals(ca.publicKey) || (issuer !== subject && issuer === ca.subject);
 }
