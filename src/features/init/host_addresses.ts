@@ -5,9 +5,11 @@ import {
   isIpv6,
   unreachableRanges,
 } from "../../definition/address.ts";
+import type { Draft } from "../../definition/edit/new_definition.ts";
 import { UsageError } from "../../errors.ts";
 import type { Choice, Prompter } from "../../ports.ts";
 import { listNames, quote } from "../../text.ts";
+import type { SshConfigHost } from "./node_names.ts";
 
 /** An address that a machine says it has. */
 export interface HostAddress {
@@ -48,6 +50,41 @@ export function assertNodeNetwork(ranges: string): void {
 }
 
 /**
+ * Forgets each `HostName` that cannot be the `privateIP`, so that `init` asks the machine. It is often a public address.
+ * @param network the value of `--node-network`
+ */
+export function withAddressesIn(
+  network: string | undefined,
+  hosts: readonly SshConfigHost[],
+): SshConfigHost[] {
+  return hosts.map((host) =>
+    network === undefined || host.address === undefined ||
+      contains(network, host.address) && !isDualStack(network)
+      ? host
+      : { ...host, address: undefined, isOutsideNetwork: true }
+  );
+}
+
+/** A `privateIP` cannot change later. @param network the value of `--node-network` @throws UsageError */
+export function assertNodesInNetwork({ masters = [], workers = [] }: Draft, network: string): void {
+  const outside = [...masters, ...workers].filter(({ privateIP }) =>
+    !privateIP.split(",").every((address) => contains(network, address))
+  ).map(({ nodeName, privateIP }) => `${nodeName} (${privateIP})`);
+  if (outside.length === 0) return;
+  throw new UsageError(
+    `these nodes are outside --node-network ${network}: ${listNames(outside, 5)}`,
+    [
+      "give their addresses in that network, or their host names so that hakube asks the machines",
+      "if the nodes should reach each other at these addresses, remove --node-network",
+    ],
+  );
+}
+
+function isDualStack(network: string | undefined): boolean {
+  return network !== undefined && network.includes(".") && network.includes(":");
+}
+
+/**
  * Returns the `privateIP` of a machine. If several addresses fit, only the user chooses: with the wrong one, the cluster
  * would work, but over the wrong network.
  * @param network the value of `--node-network`
@@ -65,11 +102,10 @@ export async function chooseAddress(
   }));
   const fitting = all.filter(({ value }) => network === undefined || contains(network, value));
   const pairs = dualStackPairs(fitting);
-  const isDualStack = network?.includes(".") && network.includes(":");
-  const choices = isDualStack ? pairs : [...fitting, ...pairs];
+  const choices = isDualStack(network) ? pairs : [...fitting, ...pairs];
   const [first, second] = choices;
   if (first === undefined) {
-    const what = isDualStack ? "pair of an IPv4 and an IPv6 address" : "address";
+    const what = isDualStack(network) ? "pair of an IPv4 and an IPv6 address" : "address";
     throw new UsageError(
       `the network interfaces of ${host} have no ${what} in ${network ?? "a network of machines"}`,
       [

@@ -18,6 +18,8 @@ export interface SshConfigHost {
   readonly user: string | undefined;
   /** Whether the address comes from the machine instead. */
   readonly isLookedUp?: true;
+  /** `HostName` is an address, but not the one that `--node-network` asks for. */
+  readonly isOutsideNetwork?: true;
 }
 
 /** The name is undefined if only an address was given. */
@@ -115,7 +117,12 @@ function namedNode(
   };
 }
 
-function hostNode({ name, address }: SshConfigHost): UnnamedNode {
+function hostNode({ name, address, isOutsideNetwork }: SshConfigHost): UnnamedNode {
+  if (isOutsideNetwork) {
+    throw new UsageError(`the HostName of "${name}" in ~/.ssh/config does not fit --node-network`, [
+      `write ${name}=ADDRESS, or remove --no-try-login so that hakube asks the machine`,
+    ]);
+  }
   if (address === undefined) {
     throw new UsageError(`"${name}" has no IP address as HostName in ~/.ssh/config`, [
       `write ${name}=ADDRESS, with an address that the other nodes can reach`,

@@ -46,7 +46,7 @@ export function findHostsByRole(
   const pattern = role === "masters"
     ? /^(?:.*[-_.])?(?:master|control|cp)[-_]?\w*$/i
     : /^(?:.*[-_.])?(?:worker|node)[-_]?\w*$/i;
-  return hosts.filter(({ name, address, isLookedUp }) =>
-    address !== undefined && !isLookedUp && pattern.test(name)
+  return hosts.filter(({ name, address, isLookedUp, isOutsideNetwork }) =>
+    (address !== undefined || isOutsideNetwork) && !isLookedUp && pattern.test(name)
   );
 }

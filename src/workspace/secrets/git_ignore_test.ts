@@ -32,13 +32,16 @@ Deno.test("ignoreSecrets() hides secrets from Git, and keeps the user's bytes, r
   }
 });
 
-Deno.test("init does not bring back a line of .gitignore, and leaves a file in UTF-16 alone", async () => {
+Deno.test("init does not bring back a line of .gitignore, and refuses a file in UTF-16", async () => {
   const args = ["--masters", "10.2.0.10"];
   const written = await textOf((await runInit(args)).files, ".gitignore");
   assert.match(written, /^\*\.db$/m);
   for (const text of [written.replace("*.db\n", ""), "a\0\n\0"]) {
     const { code, files, stderr } = await runInit(args, { ".gitignore": text });
-    assert.deepEqual([code, await textOf(files, ".gitignore")], [0, text]);
-    assert.equal(stderr.includes("cannot add to .gitignore"), text.includes("\0"));
+    assert.deepEqual([code, await textOf(files, ".gitignore")], [
+      text.includes("\0") ? 2 : 0,
+      text,
+    ]);
+    assert.equal(stderr.includes("cannot add the names of secret files"), text.includes("\0"));
   }
 });

@@ -25,7 +25,7 @@ sshTest(
     const cwd = `${machine.sshd.directory}/home`;
     await Deno.mkdir(`${cwd}/.ssh`, { recursive: true });
     const config =
-      `Host *.example.net node?\nHostName 127.0.0.1\nPort ${machine.sshd.port}\nUser deploy\n`;
+      `Host cp0 *.example.net node?\nHostName 127.0.0.1\nPort ${machine.sshd.port}\nUser deploy\n`;
     await Deno.writeTextFile(`${cwd}/.ssh/config`, config, { mode: 0o600 });
     await Deno.writeTextFile(`${cwd}/password`, password, { mode: 0o600 });
     const env = { ...cleanEnvironment(cwd), SSH_AUTH_SOCK: "", NO_COLOR: "1", TERM: "xterm" };
@@ -56,6 +56,9 @@ sshTest(
     assert.match(await init(5, "two.yaml --masters localhost"), /write localhost=ADDRESS/);
     await init(0, `${second} --node-network 10.40.0.0/24`);
     assert.deepEqual(await nodesIn("two.yaml"), ["m0 10.40.0.1 node1"]);
+    // The HostName of this alias is an address, but not one in that network.
+    await init(0, "alias.yaml --accept-new-host-keys --masters cp0 --node-network 10.40.0.0/24");
+    assert.deepEqual(await nodesIn("alias.yaml"), ["cp0 10.40.0.1 cp0"]);
     // The default range for pods contains that address.
     assert.match(await Deno.readTextFile(`${cwd}/two.yaml`), /podNetworkCIDR: 10\.244\./);
 

@@ -142,7 +142,7 @@ function addLogin(command: CommandUnknownOpts): void {
     .option("--jump-host <host>", "jump host: [user@]host[:port]")
     .option(
       "--node-network <ranges>",
-      "if you give host names, and the machines have several addresses: use the address in this network",
+      "network in which the nodes reach each other; for a host name, use its address in this network",
     )
     .option("--try-login", "test the login on all nodes before writing the file")
     .option("--no-try-login", "do not test the login")

@@ -5,7 +5,7 @@ import type { CheckedDefinition } from "../../../definition/check_definition.ts"
 import { allNodes } from "../../../definition/cluster_definition.ts";
 import { hasYamlName } from "../../../definition/file_format.ts";
 import { formatCount, listNames } from "../../../text.ts";
-import { ConnectionError, HakubeError, InterruptedError } from "../../../errors.ts";
+import { ConnectionError, HakubeError, InterruptedError, UsageError } from "../../../errors.ts";
 import type { Files, Prompter } from "../../../ports.ts";
 import { safe, safeDocument } from "../../../safe_text.ts";
 import { defaultDirectory } from "../../../workspace/context.ts";
@@ -23,8 +23,8 @@ import {
   yamlDefinitionText,
 } from "../../../definition/edit/new_definition.ts";
 import { DraftChecker } from "./draft_checker.ts";
-import { assertNodeNetwork } from "../host_addresses.ts";
-import { ignoreSecrets, secretPatterns } from "../../../workspace/secrets/git_ignore.ts";
+import { assertNodeNetwork, assertNodesInNetwork, withAddressesIn } from "../host_addresses.ts";
+import { ignoreSecrets } from "../../../workspace/secrets/git_ignore.ts";
 import { lookUpHosts } from "./host_lookup.ts";
 import type { definitionWrittenDocument } from "./init_documents.ts";
 import type { InitOptions } from "./init_options.ts";
@@ -144,7 +144,7 @@ async function askQuestions(init: InitContext): Promise<FirstAnswers> {
     answers: optionAnswers(options),
     prompter,
     clusterName: suggestClusterName(await absolutePath(context.ports.files, checkedPath(file))),
-    hosts: await sshConfigHosts(context),
+    hosts: withAddressesIn(options.nodeNetwork, await sshConfigHosts(context)),
     today: context.ports.clock.now().toISOString().slice(0, 10),
     checker,
   };
@@ -160,9 +160,7 @@ async function askQuestions(init: InitContext): Promise<FirstAnswers> {
       return lookUpHosts(names, draft, { asking, options, access, chooseKey });
     },
   });
-  if (options.nodeNetwork !== undefined && !hasLoggedIn) {
-    access.warn("--node-network has no effect, because the addresses of all nodes are known");
-  }
+  if (options.nodeNetwork !== undefined) assertNodesInNetwork(answered, options.nodeNetwork);
   const loginKey = await chooseKey(answered);
   const draft = loginKey.path === undefined
     ? answered
@@ -317,13 +315,13 @@ async function writeFiles({ text, schema }: Answers, init: InitContext): Promise
     return options.json ? printJson({ text }) : context.terminal.out(safeDocument(text));
   }
   const { files } = context.ports;
+  await writeGitIgnore(init);
   await writeOutput(files, file, text, { mode: 0o644, force: options.force ?? false });
   if (schema) {
     const schemaFile = join(dirname(file), schemaName);
     await writeOutput(files, schemaFile, definitionJsonSchemaText(), { mode: 0o644, force: true });
   }
   await saveAcceptedKeys(staged, context.ports, assetsDirectory(file, options));
-  await writeGitIgnore(init);
   if (options.json) printJson({ path: file });
   else if (!options.quiet) {
     const cluster = clusterArguments(file, options.assetsDir);
@@ -335,9 +333,14 @@ async function writeGitIgnore({ file, options, context }: InitContext): Promise<
   const path = join(dirname(file), ".gitignore");
   const result = await ignoreSecrets(context.ports.files, path);
   if (result === "failed") {
-    const names = secretPatterns.join(" ");
-    context.terminal.err(safe`warning: cannot add to ${path}; keep these out of Git: ${names}\n`);
-  } else if (result === "written" && !options.json && !options.quiet) {
+    throw new UsageError(
+      `cannot add the names of secret files to ${path}, so Git would take them`,
+      [
+        "make it a regular file in UTF-8 that you may write to, or remove it",
+      ],
+    );
+  }
+  if (result === "written" && !options.json && !options.quiet) {
     context.terminal.err(safe`added the names of secret files to ${path}\n`);
   }
 }

@@ -21,7 +21,7 @@ Deno.test("init writes a definition from options, without default values", async
     ...["--network", "flannel", "--kubernetes-version", "1.36.4"],
   ]);
   assert.equal(code, 0);
-  assert.deepEqual(added, ["cluster.json", "hakube.schema.json", ".gitignore"]);
+  assert.deepEqual(added, [".gitignore", "cluster.json", "hakube.schema.json"]);
   assert.equal(
     await textOf(files),
     `// Cluster definition, created by hakube init. To see all keys: hakube help definition
@@ -57,6 +57,10 @@ const invalid: readonly (readonly [args: readonly string[], error: RegExp])[] = 
   [["--masters", "10.2.0.1o"], /neither an address nor a host/],
   [["--masters", "root@db1"], /host name without a user/],
   [["--masters", "db1", "--node-network", "10.2.0.0/33"], /not a list of networks/],
+  [
+    ["--masters", "10.2.0.10", "--workers", "203.0.113.5", "--node-network", "10.2.0.0/24"],
+    /outside --node-network 10\.2\.0\.0\/24: worker0 \(203\.0\.113\.5\)/,
+  ],
   [["--masters", "10.2.0.10", "--address", "a_b"], /--address "a_b": .* is not an IP address/],
   [["--masters", "10.2.0.10", "--workers", "10.2.0.10"], /--workers .*10\.2\.0\.10/],
   [[...nodes, "--network", "romana"], /--network "romana": .*is not a bundled hook/],
@@ -147,6 +151,16 @@ Deno.test("init uses hosts from ~/.ssh/config whose names look like masters", as
     '{ "nodeName": "master-a", "privateIP": "10.2.0.10", "sshHost": "master-a" }',
   ));
   assert.doesNotMatch(text, /sshLoginUser/);
+});
+
+Deno.test("init takes a HostName of ~/.ssh/config only if it is in --node-network", async () => {
+  const texts = { "/home/me/.ssh/config": "Host cp0\n  HostName 203.0.113.5\n" };
+  const words = ["--masters", "cp0", "--no-try-login", "--node-network"];
+  const outside = await runInit([...words, "10.2.0.0/24"], texts);
+  assert.equal(outside.code, 2);
+  assert.match(outside.stderr, /HostName of "cp0" .* does not fit --node-network/);
+  const inside = await runInit([...words, "203.0.113.0/24"], texts);
+  assert.match(await textOf(inside.files), /"privateIP": "203\.0\.113\.5"/);
 });
 
 Deno.test("init writes a chosen user that is the default, so that ~/.ssh/config cannot replace it", async () => {
