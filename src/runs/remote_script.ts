@@ -59,13 +59,16 @@ const answerSeconds = 120;
 /** How much a login may print before the greeting, in characters. */
 const maxNoise = 64 * 1024;
 
+/** A connection, and whether its command goes on if sudo writes all that hakube sends into a log. */
+export type RootConnection = SshConnection & { readonly toleratesSudoLog?: boolean };
+
 /**
  * Starts a script as root, with sudo unless we are logged in as root. sudo gets a password only when it asks for one;
  * otherwise the script would read it.
- * @throws ConnectionError `sudo` when the user cannot become root, `lost`
+ * @throws ConnectionError `sudo` when the user cannot become root, or sudo would record secrets; `lost`
  */
 export async function startAsRoot(
-  connection: SshConnection,
+  connection: RootConnection,
   program: RemoteScript,
   nodeName: string,
 ): Promise<RemoteSession> {
@@ -97,16 +100,33 @@ async function withTimeout<Result>(
 /** What bash prints as soon as it runs as root, if sudo may have read standard input before. */
 const bashIsReady = "hakube: bash runs as root";
 
+const inputIsRecorded = "hakube: sudo records the input";
+
+/**
+ * To log the input of a command, sudo puts a pipe of its own in between (`interpose_pipes` in its exec_nopty.c). So
+ * this finds `log_input`, `log_stdin`, the tag `LOG_INPUT` and plugins, wherever they are set. A sudo with nothing to
+ * do may replace itself with the command. sudo-rs logs no input, and passes it on as it is.
+ */
+const checkInput =
+  'case $(</proc/$PPID/comm) in sudo*|"") [ /proc/$$/fd/0 -ef /proc/$PPID/fd/0 ] || ' +
+  `{ echo "${inputIsRecorded}"; exit 1; };; esac; `;
+
 /**
  * The command line that starts a script as root. The script itself follows on standard input, because the login shell
  * parses this command, and fish and tcsh have other rules for quotes than bash.
  * @param length of the script in bytes
  * @param prompt the text with which sudo asks for a password; undefined: sudo must not ask
  */
-export function rootCommand(name: string, length: number, user: string, prompt?: string): string {
+export function rootCommand(
+  name: string,
+  length: number,
+  { user, toleratesSudoLog }: Pick<RootConnection, "user" | "toleratesSudoLog">,
+  prompt?: string,
+): string {
   const sudo = user === "root" ? "" : prompt === undefined ? "sudo -n " : `sudo -S -p ${prompt} `;
+  const check = user === "root" || toleratesSudoLog ? "" : checkInput;
   const announce = prompt === undefined ? "" : `echo "${bashIsReady}"; `;
-  return `${sudo}/bin/bash -c '${announce}eval "$(head -c ${length})"' ${name}`;
+  return `${sudo}/bin/bash -c '${check}${announce}eval "$(head -c ${length})"' ${name}`;
 }
 
 /** The text of a script for {@link rootCommand}, with its arguments. */
@@ -120,7 +140,7 @@ function randomPrompt(): string {
 }
 
 interface StartOptions {
-  readonly connection: SshConnection;
+  readonly connection: RootConnection;
   readonly program: RemoteScript;
   readonly nodeName: string;
   readonly passwords: PasswordAttempts | undefined;
@@ -129,7 +149,7 @@ interface StartOptions {
 async function start(options: StartOptions, prompt: string | undefined): Promise<RemoteSession> {
   const { connection, program, nodeName, passwords } = options;
   const script = scriptInput(program);
-  const command = rootCommand(program.name, script.length, connection.user, prompt);
+  const command = rootCommand(program.name, script.length, connection, prompt);
   const channel = await connection.run(command);
   const stderr = new StderrReader(channel.stderr, prompt);
   const reader = new LineReader(channel.stdout);
@@ -162,6 +182,10 @@ async function start(options: StartOptions, prompt: string | undefined): Promise
   }
   // Whatever is running there may wait for input.
   channel.end();
+  if (noise.includes(inputIsRecorded)) {
+    if (prompt !== undefined) passwords?.accepted();
+    throw recordedInputError(options);
+  }
   // A program that prints endlessly may not exit either.
   if (noise.length > maxNoise) throw notRootError(options, hidePasswords(sent, noise));
   await channel.exit;
@@ -242,6 +266,16 @@ function notRootError(
     hints,
     { reason: `"${user}" cannot become root with sudo: ${text}` },
   );
+}
+
+function recordedInputError({ connection: { user }, nodeName }: StartOptions): ConnectionError {
+  const effect = "records its input (log_input), so its log would get the keys of the cluster";
+  const line = String.raw`printf 'Defaults:#%s !log_input\n' "$(id -u)"`;
+  return new ConnectionError("sudo", `sudo on "${nodeName}" ${effect}`, [
+    `turn that off for "${user}", by running there: ${line} | sudo tee /etc/sudoers.d/zz-hakube`,
+    "if a rule of sudo has the tag LOG_INPUT, or sets log_input for /bin/bash, remove that",
+    "or log in as root",
+  ], { reason: `sudo ${effect}` });
 }
 
 function passwordError(

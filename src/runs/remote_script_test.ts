@@ -8,8 +8,11 @@ const program = { name: "test", text: "true", args: ["a b"], greeting: '{"hakube
 
 Deno.test("rootCommand() uses sudo without a prompt, unless the user is root", () => {
   const bash = `/bin/bash -c 'eval "$(head -c 9)"' test`;
-  assert.equal(rootCommand("test", 9, "root"), bash);
-  assert.equal(rootCommand("test", 9, "ubuntu"), `sudo -n ${bash}`);
+  assert.equal(rootCommand("test", 9, { user: "root" }), bash);
+  assert.equal(
+    rootCommand("test", 9, { user: "ubuntu", toleratesSudoLog: true }),
+    `sudo -n ${bash}`,
+  );
 });
 
 Deno.test("startAsRoot() skips what the login prints before the greeting", async () => {

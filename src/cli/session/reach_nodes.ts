@@ -11,6 +11,7 @@ import { ConnectedNode, connectNodes, type ConnectOptions } from "../../runs/con
 import { type LauncherSession, runnerFromEnvironment } from "../../runs/launcher.ts";
 import type { ClusterSpec } from "../../spec/spec.ts";
 import type { NodeConnector } from "../../ssh/node_connector.ts";
+import { type Needs, needs } from "../../workspace/needs.ts";
 import type { CommandContext } from "../cli_context.ts";
 import type { ClusterFlags, LoginFlags } from "../options.ts";
 import { exitCodeOf } from "../output/error_report.ts";
@@ -35,6 +36,9 @@ export interface OpenedLogin {
   readonly assets: UnverifiedAssets | undefined;
   readonly logins: PrepareLogin;
 }
+
+/** Logins, `status`, backups and restores work even if sudo records what hakube sends. All other commands refuse. */
+const neverBlocked: readonly Needs[] = [needs.logIn, needs.monitor, needs.useKeys, needs.restore];
 
 /**
  * The one way to nodes: prepares the login to each of them once. It also works without assets, and while the definition
@@ -62,13 +66,15 @@ export async function reachNodes(
     return connector;
   };
   await add(nodes);
+  const toleratesSudoLog = neverBlocked.includes(context.needs());
   return {
     spec,
     assets,
     ports: context.ports,
     concurrency,
     add,
-    connect: (node) => connectorOf(node).connect(node),
+    connect: async (node) =>
+      Object.assign(await connectorOf(node).connect(node), { toleratesSudoLog }),
     connectWithKey: (node, key) => connectorOf(node).connectWithKey(node, key),
     launcher: await builtInPrograms(context.ports.files).program("launcher"),
     runner: runnerFromEnvironment(context.environment),

@@ -135,6 +135,43 @@ for (const line of ["", "Defaults use_pty", "Defaults pwfeedback", "Defaults log
   });
 }
 
+const noPassword = "ann ALL=(ALL) NOPASSWD: ALL";
+
+for (
+  const sudoers of [
+    ["Defaults log_input", noPassword],
+    ["Defaults log_input", needsPassword],
+    ["Defaults:ann log_stdin", noPassword],
+    ["Defaults!/bin/bash log_input", noPassword],
+    ["ann ALL=(ALL) NOPASSWD:LOG_INPUT: ALL"],
+  ]
+) {
+  sshTest(`startAsRoot() refuses a sudo that records input: ${sudoers.join("; ")}`, async () => {
+    await using node = await nodeOfAnn({ sudoers });
+    await using user = userWith({ typed: [password] });
+    // sudo-rs records nothing.
+    if (isSudoRs) return await assertRoot(await user.becomeRoot(node));
+    await assert.rejects(user.becomeRoot(node), sudoFailsWith('sudo on "m0" records its input'));
+    // The password stays known, and is not taken for a wrong one.
+    await assert.rejects(user.becomeRoot(node, "m1"), sudoFailsWith("records its input"));
+  });
+}
+
+sshTest("startAsRoot() accepts a sudo that records the input of other users only", async () => {
+  // The second line is what the hint of the refusal writes.
+  const sudoers = ["Defaults log_input, log_stdin, log_output", "Defaults:#20000 !log_input"];
+  await using node = await nodeOfAnn({ sudoers: [...sudoers, noPassword] });
+  await using user = userWith({});
+  await assertRoot(await user.becomeRoot(node));
+});
+
+sshTest("startAsRoot() accepts a sudo that replaces itself with the command", async () => {
+  const defaults = "Defaults !use_pty, !pam_session, !pam_setcred, !log_exit_status";
+  await using node = await nodeOfAnn({ sudoers: [defaults, noPassword] });
+  await using user = userWith({});
+  await assertRoot(await user.becomeRoot(node));
+});
+
 for (const shell of ["/usr/bin/fish", "/usr/bin/tcsh", "/usr/bin/zsh"]) {
   sshTest(`startAsRoot() works with the login shell ${shell}`, async () => {
     await using node = await nodeOfAnn({ shell });

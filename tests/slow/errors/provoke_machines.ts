@@ -122,6 +122,10 @@ export const machineErrors: readonly Provocation[] = [
     "sudo needs a password",
     () => startedAs("ubuntu", "sudo: a password is required"),
   ),
+  byCall("sudo records its input", () => {
+    const { connection } = launcherConnection({ stdout: ["hakube: sudo records the input\n"] });
+    return startAsRoot(connection, program, "m0");
+  }),
   byCall("sudo rejects the password", () => rejectedPassword(2)),
   byCall("sudo needs a different password on one node", () => rejectedPassword(0)),
   byCall(

@@ -4,6 +4,7 @@ import { type ReachedNodes, reachNodes } from "../../../cli/session/reach_nodes.
 import { allNodes, type NodeDefinition } from "../../../definition/cluster_definition.ts";
 import { decodeText } from "../../../formats/decode_text.ts";
 import type { Files, Prompter, SshConnection } from "../../../ports.ts";
+import type { RootConnection } from "../../../runs/remote_script.ts";
 import type { ClusterSpec } from "../../../spec/spec.ts";
 import type { Collection } from "./collection.ts";
 
@@ -43,10 +44,11 @@ export async function reachOnce(
   };
 }
 
-function stayingOpen(connection: SshConnection): SshConnection {
-  const { user, sudoPasswords } = connection;
+function stayingOpen(connection: RootConnection): RootConnection {
+  const { user, sudoPasswords, toleratesSudoLog = false } = connection;
   return {
     user,
+    toleratesSudoLog,
     ...sudoPasswords && { sudoPasswords: sudoPasswords.bind(connection) },
     run: (command) => connection.run(command),
     interactive: (command) => connection.interactive(command),

@@ -57,7 +57,9 @@ export class ReceivedCode {
 async function codeIn(session: Buffer): Promise<string[]> {
   const text = session.toString("latin1");
   const [command = "", length] =
-    /^-n \/bin\/bash -c eval "\$\(head -c (\d+)\)" hakube-[a-z-]+\n/.exec(text) ?? [];
+    /^-n \/bin\/bash -c (?:case [^\n]* esac; )?eval "\$\(head -c (\d+)\)" hakube-[a-z-]+\n/.exec(
+      text,
+    ) ?? [];
   assert.ok(length, `another command ran as root: ${text.slice(0, 200)}`);
   const end = command.length + Number(length);
   const program = session.subarray(command.length, end).toString().replace(/^set -- .*\n/, "");
