@@ -116,6 +116,7 @@ Deno.test("support leaves out a password in a mount, in place of a path, and in 
     { addons: [{ name: "shop", chart, secretFile: "Tulipgarden" }] },
     { addons: [{ name: "shop", chart, values: { "password:Tulip-4711": null } }] },
     { addons: [{ name: "shop", chart, values: { "password:Tulip-4711": null }, wait: "Tulip" }] },
+    { sshLoginKey: "./Tulipgarden" },
     { hooks: { postinstall: "./Tulip-4711" }, sshJumpHost: "ann:Tulip-4711@jump.example" },
   ];
   const before = await cluster.files.read(definitionPath) ?? assert.fail();

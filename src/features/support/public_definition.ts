@@ -1,7 +1,9 @@
+import { basename } from "node:path";
 import * as z from "zod";
 import { bundledHooks } from "../../assets/templates.ts";
 import { writtenDefinitionSchema } from "../../definition/definition_schema.ts";
 import { fromPointer, type JsonPath, toPointer, valueAt } from "../../definition/json_path.ts";
+import { fileUseOf } from "../../definition/keys/file_key.ts";
 import { notesOf } from "../../definition/keys/key.ts";
 import { formsOf, innerSchema } from "../../definition/keys/schema_at.ts";
 import { goType } from "../../definition/checks/kubeadm_fields.ts";
@@ -29,7 +31,9 @@ const usualForms: Readonly<Partial<Record<TextFormatName, (text: string) => bool
   "ssh-user": (text) => /^[a-z_][a-z0-9_.-]*$/.test(text),
   "ssh-jump-host": (text) =>
     text.split(",").every((hop) => /^(?:[a-z_][a-z0-9_.-]*@)?[^@]+$/.test(hop)),
+  // The record has `custom` for a script of the user.
   "hook-reference": (text) =>
+    text === "custom" ||
     Object.values(bundledHooks).some((names) => names.some((name) => name === text)),
   "label-key": isKubernetesKey,
   "sysctl-value": (text) => text.split(" ").every(isMeasure),
@@ -119,6 +123,8 @@ function publicScalar(value: unknown, form: Schema | undefined, left: LeftOutVal
   if (harmlessFormats.has(format) || usualForms[format as TextFormatName]?.(text)) {
     return left.name(text);
   }
+  // Messages have the path as hakube has resolved it.
+  if (["secret", "login-key"].includes(fileUseOf(form)?.kind ?? "")) left.text(basename(text));
   if (wordFormats.includes(format)) return left.value(text);
   if (!urlFormats.includes(format)) return left.text(text);
   // Some servers want a token in the path or in the query.

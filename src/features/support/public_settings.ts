@@ -27,9 +27,10 @@ const knownWords: ReadonlySet<string> = new Set([
   ...Object.values(nodePaths).filter((path) => typeof path === "string"),
 ]);
 
-/** Whether Kubernetes has defined this word: a choice, a flag, a feature gate or an admission plugin. */
+/** Whether Kubernetes has defined this word: a choice, a cipher suite, a flag, a feature gate or an admission plugin. */
 export function isKubernetesWord(word: string): boolean {
-  return knownWords.has(word) || nameKinds.some((kind) => releasesByName(kind).has(word));
+  return knownWords.has(word) || /^TLS_[A-Z\d_]+_(?:SHA\d*|POLY1305)$/.test(word) ||
+    nameKinds.some((kind) => releasesByName(kind).has(word));
 }
 
 /** Whether Kubernetes has defined this key of a label or a taint. */
