@@ -15,6 +15,8 @@ export interface KubeconfigOptions {
   readonly server: string;
   /** The name that kubectl expects in the server's certificate. Default: the host of `server`. */
   readonly serverName?: string | undefined;
+  /** Further URLs of the same API, by the name of a master. Each gets a context of its own. */
+  readonly masterServers?: ReadonlyMap<string, string>;
   /** Common name of the certificate, which appears in the audit log. Default: `hakube-admin`. */
   readonly user?: string;
   /** Organization of the certificate. Default: {@link administratorsGroup}. */
@@ -22,20 +24,27 @@ export interface KubeconfigOptions {
   readonly ttlHours: number;
 }
 
-/** What kubectl reads, as YAML or as JSON. */
+interface ClusterEntry {
+  readonly name: string;
+  readonly cluster: {
+    readonly server: string;
+    readonly "tls-server-name"?: string;
+    readonly "certificate-authority-data": string;
+  };
+}
+
+interface ContextEntry {
+  readonly name: string;
+  readonly context: object;
+}
+
+/** What kubectl reads, as YAML or as JSON. The first entry of each list belongs to the current context. */
 export interface KubeconfigDocument {
   readonly apiVersion: "v1";
   readonly kind: "Config";
-  readonly clusters: readonly [{
-    readonly name: string;
-    readonly cluster: {
-      readonly server: string;
-      readonly "tls-server-name"?: string;
-      readonly "certificate-authority-data": string;
-    };
-  }];
+  readonly clusters: readonly [ClusterEntry, ...ClusterEntry[]];
   readonly users: readonly [{ readonly name: string; readonly user: object }];
-  readonly contexts: readonly [{ readonly name: string; readonly context: object }];
+  readonly contexts: readonly [ContextEntry, ...ContextEntry[]];
   readonly "current-context": string;
 }
 
@@ -90,13 +99,21 @@ export async function createKubeconfig(
 }
 
 function kubeconfigDocument(
-  { clusterName, server, serverName }: KubeconfigOptions,
+  { clusterName, server, serverName, masterServers = new Map() }: KubeconfigOptions,
   user: string,
   caPem: string,
   issued: { certificatePem: string; keyPem: string },
 ): KubeconfigDocument {
   // kubectl merges kubeconfigs by name, so the users of two clusters need different names.
   const name = `${user}@${clusterName}`;
+  const trust = { "certificate-authority-data": base64(caPem) };
+  // The name of a cluster has no slash, so these cannot be the names of other clusters.
+  const others = [...masterServers].map(([master, server]) => (
+    { name: `${clusterName}/${master}`, cluster: { server, ...trust } }
+  ));
+  const context = (cluster: string): ContextEntry => (
+    { name: `${user}@${cluster}`, context: { cluster, user: name } }
+  );
   return {
     apiVersion: "v1",
     kind: "Config",
@@ -105,9 +122,9 @@ function kubeconfigDocument(
       cluster: {
         server,
         ...serverName !== undefined && { "tls-server-name": serverName },
-        "certificate-authority-data": base64(caPem),
+        ...trust,
       },
-    }],
+    }, ...others],
     users: [{
       name,
       user: {
@@ -115,7 +132,7 @@ function kubeconfigDocument(
         "client-key-data": base64(issued.keyPem),
       },
     }],
-    contexts: [{ name, context: { cluster: clusterName, user: name } }],
+    contexts: [context(clusterName), ...others.map((other) => context(other.name))],
     "current-context": name,
   };
 }

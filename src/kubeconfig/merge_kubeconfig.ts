@@ -43,13 +43,31 @@ export function mergeKubeconfig(
   force: boolean,
 ): string {
   if (!force) assertSameCluster(files, added);
+  const [first, ...others] = files;
+  let text = mergeContext(files, added, 0, force);
+  for (let position = 1; position < added.contexts.length; position++) {
+    text = mergeContext([parseKubeconfig(text, first.path), ...others], added, position, force);
+  }
+  return text;
+}
+
+/** Adds one context, with its cluster and its user. @param position of the context in `added` */
+function mergeContext(
+  files: readonly [ParsedKubeconfig, ...ParsedKubeconfig[]],
+  added: KubeconfigDocument,
+  position: number,
+  force: boolean,
+): string {
   const [target] = files;
   const isNew = Object.keys(target.data).length === 0;
   const wanted: KubeconfigData = isNew ? { apiVersion: "v1", kind: "Config" } : { ...target.data };
   for (const list of listNames) {
-    const own: KubeconfigEntry = added[list][0] as KubeconfigEntry;
+    const own = added[list][position] as KubeconfigEntry | undefined;
+    if (own === undefined) continue;
     const key = entryKeys[list];
-    const known = force ? undefined : findEntry(files, list, own.name)?.entry;
+    // A new context of a master starts with the namespace and the proxy of the main one.
+    const found = findEntry(files, list, own.name) ?? findEntry(files, list, added[list][0].name);
+    const known = force ? undefined : found?.entry;
     const kept = Object.entries(known?.[key] ?? {})
       .filter(([name]) => !excludedKeys[list].includes(name));
     const entry = { ...known, ...own, [key]: { ...Object.fromEntries(kept), ...own[key] } };

@@ -335,27 +335,53 @@ Deno.test("kubeconfig --group suggests a command that needs no rights", async ()
 });
 
 Deno.test("kubeconfig says when kubectl needs a tunnel", async () => {
-  const local = {
-    masterLoadBalancerAddress: undefined,
-    loadBalancer: undefined,
-    masterFQDNs: undefined,
-  };
-  for (
-    const [changes, reason] of [[{ sshJumpHost: "gate" }, "behind a jump host"], [
-      local,
-      "only while master0 is up",
-    ]] as const
-  ) {
-    const files = await renderedSite(undefined, changes);
-    assert.match(
-      (await runInProcess(kubeconfig, { files })).stderr,
-      new RegExp(`${reason}.*\\n.*hakube tunnel`),
-    );
-    assert.equal(
-      (await runInProcess([...kubeconfig, "--server=https://127.0.0.1:6443"], { files })).stderr,
-      "",
-    );
-  }
+  const files = await renderedSite(undefined, { sshJumpHost: "gate" });
+  const { stderr } = await runInProcess(kubeconfig, { files });
+  assert.match(stderr, /behind a jump host.*\n.*hakube tunnel/);
+  const withServer = await runInProcess([...kubeconfig, "--server=https://127.0.0.1:6443"], {
+    files,
+  });
+  assert.equal(withServer.stderr, "");
+});
+
+Deno.test("kubeconfig has a context for each master if only nodes have a load balancer", async () => {
+  const files = await renderedSite(undefined, {
+    clusterName: "lab",
+    masters: ["10.88.0.10", "10.88.0.11", "10.88.0.12"],
+    ...{ masterLoadBalancerAddress: undefined, loadBalancer: undefined, masterFQDNs: undefined },
+  });
+  const path = "/site/kubeconfig";
+  const merge = () => runInProcess([...kubeconfig, "--merge", "--output", path], { files });
+  const read = async () => parse(new TextDecoder().decode(await files.read(path)));
+  // A file of an earlier release has one context, to which the user has added a namespace.
+  await runInProcess([...kubeconfig, "--server=https://10.88.0.10:6443", "-o", path], { files });
+  const old = await read();
+  assert.equal(old.contexts.length, 1);
+  old.contexts[0].context.namespace = "shop";
+  files.edit(path, JSON.stringify(old));
+
+  assert.match(
+    (await merge()).stderr,
+    /down:\n {2}kubectl config use-context hakube-admin@lab\/master1\n/,
+  );
+  await merge();
+  const { clusters, contexts, users, "current-context": current } = await read();
+  const names = ["lab", "lab/master0", "lab/master1", "lab/master2"];
+  assert.deepEqual(
+    clusters,
+    [10, 10, 11, 12].map((last, index) => ({
+      name: names[index],
+      cluster: { ...old.clusters[0].cluster, server: `https://10.88.0.${last}:6443` },
+    })),
+  );
+  assert.deepEqual(
+    contexts,
+    names.map((cluster) => ({
+      name: `hakube-admin@${cluster}`,
+      context: { cluster, user: "hakube-admin@lab", namespace: "shop" },
+    })),
+  );
+  assert.deepEqual([users.length, current], [1, "hakube-admin@lab"]);
 });
 
 Deno.test("a kubeconfig checks the name kubernetes if the certificate lacks the address of its server", async () => {

@@ -26,7 +26,8 @@ export function addKubeconfigCommand(program: Program, context: CommandContext):
     .description(
       "Create a kubeconfig for kubectl, with a new client certificate. It points to the " +
         "cluster's load balancer. If each node has its own load balancer, it points to a master " +
-        "instead. To survive the loss of that master, or to get past a jump host, use hakube tunnel.\n\n" +
+        "instead, and has a further context for each master. To change masters automatically, or to " +
+        "get past a jump host, use hakube tunnel.\n\n" +
         "--merge keeps all other entries, and saves the old file as FILE.hakube-backup. Each file may " +
         `have ${kubeconfigLimits.mebibytes} MiB and ${kubeconfigLimits.tokens} YAML tokens.`,
     )
@@ -101,6 +102,7 @@ async function runKubeconfig(
     clusterName: definition.clusterName,
     server: server ?? defaultServer(definition),
     serverName: server && serverNameFor(definition, server),
+    ...(server === undefined && { masterServers: masterServers(definition) }),
     ...(user !== undefined && { user }),
     group,
     ttlHours,
@@ -110,27 +112,28 @@ async function runKubeconfig(
   await saveKubeconfig(kubeconfig, options, context);
   warnWithoutRecord(path, cluster, options, terminal);
   if (!options.quiet && !options.json && server === undefined) {
-    terminal.err(
-      safeLines(withDefinition(tunnelNote(definition), clusterArguments(path, options.assetsDir))),
-    );
+    const notes = serverNotes(definition, kubeconfig);
+    terminal.err(safeLines(withDefinition(notes, clusterArguments(path, options.assetsDir))));
   }
 }
 
-/** The default server may be out of reach, or a single point of failure. */
-function tunnelNote({ masters, loadBalancer, masterFQDNs }: ClusterDefinition): string[] {
-  const [reason] = linesIf(
-    [
-      masters.every(({ ssh }) => ssh.jumpHost !== undefined),
-      "the masters are behind a jump host, so kubectl may not reach them",
-    ],
-    [
-      loadBalancer.type === "local" && masters.length > 1 && masterFQDNs.length === 0,
-      `kubectl works only while ${masters[0]?.nodeName} is up`,
-    ],
-  );
-  return reason === undefined ? [] : [
-    `note: ${reason}`,
-    `  to use any master, add --server https://127.0.0.1:${apiServerPort} and keep this running: hakube tunnel DEFINITION`,
+/** The default server may be out of reach, or one master. kubectl never tries another context by itself. */
+function serverNotes(
+  { masters, masterFQDNs }: ClusterDefinition,
+  { document }: Kubeconfig,
+): string[] {
+  if (masters.every(({ ssh }) => ssh.jumpHost !== undefined)) {
+    return [
+      "note: the masters are behind a jump host, so kubectl may not reach them",
+      `  to use any master, add --server https://127.0.0.1:${apiServerPort} and keep this running: hakube tunnel DEFINITION`,
+    ];
+  }
+  const [, , second] = document.contexts;
+  return second === undefined || masterFQDNs.length > 0 ? [] : [
+    `note: kubectl uses ${masters[0]?.nodeName}, and each master has a context; while ${
+      masters[0]?.nodeName
+    } is down:`,
+    `  kubectl config use-context ${quoteForShell(second.name)}`,
   ];
 }
 
@@ -218,6 +221,15 @@ function defaultServer(definition: ClusterDefinition): string {
     ? { host: masterFQDNs[0] ?? masters[0]?.publicIP ?? "", port: apiServerPort }
     : masterLoadBalancerAddress;
   return `https://${formatEndpoint(endpoint)}`;
+}
+
+/** Without a load balancer for kubectl, the user needs a way to each master. */
+function masterServers({ loadBalancer, masters }: ClusterDefinition): Map<string, string> {
+  const reachable = loadBalancer.type === "local" && masters.length > 1 ? masters : [];
+  return new Map(reachable.map(({ nodeName, publicIP }) => [
+    nodeName,
+    `https://${formatEndpoint({ host: publicIP, port: apiServerPort })}`,
+  ]));
 }
 
 function parseServer(url: string): string {
