@@ -41,4 +41,4 @@ body:
       label: Support archive
       description: >-
         Run `hakube support` next to your definition, and drag the file here. It also works while the cluster is down.
-        hakube removes secrets, but not the names and addresses of your machines, so read it first.
+        It has the names and addresses of your machines, and logs with free text, so read it first.

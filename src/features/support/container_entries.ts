@@ -79,8 +79,8 @@ function entriesOf(log: string): Entry[] {
   const latest = new Map<string, Entry>();
   let hasSeenStart = false;
   for (const whole of log.split("\n")) {
-    const [prefix = "", stream, process] = linePrefix.exec(whole) ?? [];
-    const [writer, line] = [stream ?? process ?? "", whole.slice(prefix.length)];
+    const [prefix = "", stream, program] = linePrefix.exec(whole) ?? [];
+    const [writer, line] = [stream ?? program ?? "", whole.slice(prefix.length)];
     const isStructured = structuredWriter.test(writer);
     const continues = isStructured ? !header.test(line) : /^\s/.test(line);
     let entry = continues ? latest.get(writer) : undefined;

@@ -6,7 +6,7 @@ import { programTypes, publicSetting } from "./public_settings.ts";
 
 /** hakube fills these with versions, times, IDs and names of nodes. */
 const harmlessFields: readonly (keyof ClusterRecord)[] = [
-  ...["formatVersion", "hakubeVersion", "createdWith", "clusterName", "clusterId", "etcdClusterId"],
+  ...["formatVersion", "hakubeVersion", "clusterName", "clusterId", "etcdClusterId"],
   ...["initialisedAt", "etcdRevision", "unfinishedRestore", "versions", "lastUpgrade", "repairs"],
   ...["encryption", "hasHadAddons", "opensFirewall", "recovery", "recoveredCAs"],
 ];
