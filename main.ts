@@ -4,6 +4,7 @@ import { denoClock } from "./src/adapters/deno_clock.ts";
 import { denoFiles, readStream } from "./src/adapters/deno_files.ts";
 import { denoHttp } from "./src/adapters/deno_http.ts";
 import { denoRandom } from "./src/adapters/deno_random.ts";
+import { installedGit } from "./src/adapters/installed_git.ts";
 import { lazyInstalledSsh, lazySsh } from "./src/adapters/lazy_ssh.ts";
 import { terminalPrompter } from "./src/adapters/terminal_prompter.ts";
 import { openUserTerminal, screenOf } from "./src/adapters/user_terminal.ts";
@@ -23,6 +24,7 @@ for (const name of ["ffi", "import"] as const) Deno.permissions.revokeSync({ nam
 const context: CliContext = {
   ports: {
     files: denoFiles,
+    git: installedGit,
     http: denoHttp,
     ssh: lazySsh(Deno.env.get("SSH_AUTH_SOCK")),
     installedSsh: lazyInstalledSsh(Deno.env.get("XDG_RUNTIME_DIR"), Deno.env.get("TMPDIR")),

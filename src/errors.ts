@@ -92,6 +92,8 @@ export type ConnectionFailure =
   | "login-refused"
   | "login-key"
   | "sudo"
+  /** The node was removed from the cluster, so hakube has not tried. */
+  | "removed"
   | "lost";
 
 /** The start of a hint, for what hakube only asks a person. */

@@ -289,8 +289,17 @@ export interface Http {
   get(url: string, options: HttpOptions): Promise<HttpResponse>;
 }
 
+/** What Git has printed, or why it has failed. */
+export type GitResult = { readonly output: Uint8Array } | { readonly failure: string };
+
+/** The `git` program of the admin machine. It may be missing. */
+export interface Git {
+  run(directory: string, args: readonly string[], input?: string): Promise<GitResult>;
+}
+
 export interface Ports {
   readonly files: Files;
+  readonly git: Git;
   readonly http: Http;
   readonly ssh: Ssh;
   readonly installedSsh: InstalledSsh;

@@ -88,6 +88,8 @@ const clusterRecordSchema = z.looseObject({
   }).optional(),
   /** What has to be updated in the data of a restore, because the cluster has changed since the snapshot. */
   repairs: z.array(z.string()).optional(),
+  /** The nodes that were removed. They stay out until someone names them, also after a restore. */
+  removedNodes: z.array(z.string().regex(/^[a-z\d.-]+$/)).optional(),
   /** Then hakube looks for add-ons in the cluster, even if the definition has none any more. */
   hasHadAddons: z.literal(true).optional(),
   /** The user has let hakube add rules to the firewalls, so `hakube apply` keeps them complete. */
@@ -286,6 +288,19 @@ export async function recordRepairs(
     repairs: repairs.length === 0 ? undefined : [...repairs],
     ...(stored === undefined ? {} : { unfinished: [...record.unfinished ?? [], stored] }),
   }));
+}
+
+/** Changes the list of the removed nodes. */
+export async function recordRemovedNodes(
+  ports: Pick<Ports, "files" | "clock">,
+  directory: string,
+  change: (names: readonly string[]) => readonly string[],
+): Promise<void> {
+  await amendRecord(ports, directory, ({ removedNodes = [] }) => {
+    const names = [...new Set(change(removedNodes))].sort();
+    if (isDeepStrictEqual(names, removedNodes)) return undefined;
+    return { removedNodes: names.length === 0 ? undefined : names };
+  });
 }
 
 /** Records that the cluster may have add-ons from now on. */

@@ -54,20 +54,33 @@ export const personalKey = /^(ssh.*|\$schema|definitionVersion|recipients|ignore
  * people what differs between two definitions.
  */
 export function keyDigests(definition: ClusterDefinition): Record<string, string> {
+  return contentDigests(keyContents(definition));
+}
+
+/** The value of each key, and the content of its files, each with a name. */
+export type KeyContents = Map<string, (readonly [string, unknown])[]>;
+
+/** The short checksum of each key. */
+export function contentDigests(contents: KeyContents): Record<string, string> {
   return Object.fromEntries(
-    [...keyContents(definition)].map(([key, values]) => [key, jsonDigest(values).slice(0, 12)]),
+    [...contents].map(([key, values]) => [key, jsonDigest(values).slice(0, 12)]),
   );
 }
 
-/** What {@link keyDigests} is made of: the value of each key, and the content of its files, each with a name. */
-export function keyContents(
-  definition: ClusterDefinition,
-): Map<string, (readonly [string, unknown])[]> {
-  const { addons, ...keys } = definition.input;
+/** What {@link keyDigests} is made of. */
+export function keyContents(definition: ClusterDefinition): KeyContents {
+  return writtenContents(definition.input, fileContents(definition));
+}
+
+/** The same for a definition that nobody has checked, such as one in an old commit. */
+export function writtenContents(
+  { addons, ...keys }: Readonly<Record<string, unknown>>,
+  files: object = {},
+): KeyContents {
   const contents = [
     ...Object.entries(keys).filter(([key]) => !personalKey.test(key)),
-    ...(addons ?? []).map((addon) => [`addons.${addon.name}`, addon] as const),
-    ...Object.entries(fileContents(definition)),
+    ...(Array.isArray(addons) ? addons : []).map((one) => [`addons.${one?.name}`, one] as const),
+    ...Object.entries(files),
   ].filter(([, value]) => value !== undefined);
   return Map.groupBy(contents, ([key]) => topKeyOf(key));
 }

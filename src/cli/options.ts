@@ -118,12 +118,9 @@ export function addNeededOptions(parent: CommandUnknownOpts): void {
         "--render",
         "if the definition has changed, render it first, even without a terminal",
       )
-        .option("--allow-outside-files", "allow files that are not in the definition's directory")
-        .option(
-          "--allow-old-files",
-          "use your files, even if that undoes a newer change of the cluster",
-        );
+        .option("--allow-outside-files", "allow files that are not in the definition's directory");
     }
+    if (needed.runsBootScripts) command.addOption(oldFilesOption());
     // Some commands describe this option in their own words, because it also decrypts a snapshot.
     if (
       needed.keys !== "unused" && !command.options.some(({ long }) => long === "--identity-file")
@@ -286,5 +283,13 @@ export function ignorePreflightOption(): Option<"--ignore-preflight <checks>"> {
   return new Option(
     "--ignore-preflight <checks>",
     "preflight checks to ignore, separated by commas",
+  );
+}
+
+/** For the commands that act on values of the definition. */
+export function oldFilesOption(): Option<"--allow-old-files"> {
+  return new Option(
+    "--allow-old-files",
+    "use your files, even if that undoes a newer change of the cluster",
   );
 }

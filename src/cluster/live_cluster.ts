@@ -37,6 +37,8 @@ export interface LiveCluster extends WorkContext, Pick<LoadedCluster, "spec"> {
   readonly masters: readonly ConnectedNode[];
   /** Names of the nodes that belong to another cluster, which the user allowed. */
   readonly nodesOfOtherClusters: ReadonlySet<string>;
+  /** Names of the nodes that were removed before this command, whether or not the definition has them. */
+  readonly removedNodes: readonly string[];
   readonly userSecrets: UserSecrets;
   /** The path of the definition's pack on this machine. */
   readonly packFile?: string | undefined;

@@ -1,18 +1,15 @@
 import type { NodeDefinition } from "../definition/cluster_definition.ts";
 import type { LiveCluster } from "./live_cluster.ts";
+import { isRemoved } from "./removed_nodes.ts";
 
 /** Says what to do about a worker that does not answer. After that command, no operation waits for it. */
 export function lostWorkerHint(name: string): string {
   return `switch ${name} on, and run the same command again; if it is lost: hakube reset DEFINITION ${name}`;
 }
 
-/** Whether this is a worker that `hakube reset` has removed, and whose machine does not answer. */
-export function isGone(
-  { runs, masters }: LiveCluster,
-  { role, nodeName }: NodeDefinition,
-): boolean {
-  return role === "worker" && runs.failures.has(nodeName) &&
-    masters.some(({ greeting }) => greeting.removedNodes.includes(nodeName));
+/** Whether this is a worker that was removed. */
+function isGone({ runs }: LiveCluster, { role, nodeName }: NodeDefinition): boolean {
+  return role === "worker" && isRemoved(runs.failures, nodeName);
 }
 
 /** Leaves out the workers that are gone, although the definition still has them. */
@@ -31,9 +28,5 @@ export function lostWorkerHints(cluster: LiveCluster): string[] {
   return cluster.spec.definition.workers
     .filter(({ nodeName }) => cluster.runs.failures.get(nodeName)?.failure === "unreachable")
     .slice(0, maxHints)
-    .map((node) =>
-      isGone(cluster, node)
-        ? `${node.nodeName} has left the cluster; give it a new machine, or delete it from the definition`
-        : lostWorkerHint(node.nodeName)
-    );
+    .map(({ nodeName }) => lostWorkerHint(nodeName));
 }

@@ -65,7 +65,8 @@ export async function blameUnreachable<Value>(
   try {
     return await checks();
   } catch (error) {
-    const failures = nodes.flatMap(({ nodeName }) => runs.failures.get(nodeName) ?? []);
+    const failures = nodes.flatMap(({ nodeName }) => runs.failures.get(nodeName) ?? [])
+      .filter(({ failure }) => failure !== "removed");
     const [first] = failures;
     if (!(error instanceof PreconditionError) || first === undefined) throw error;
     const known = [error.message, ...error.hints].join("\n");
@@ -86,6 +87,7 @@ export function assertAllReachable(failures: ReadonlyMap<string, ConnectionError
   const [first] = failures;
   if (first === undefined) return;
   const [name, { failure, message }] = first;
+  if (failure === "removed") throw first[1];
   const others = failures.size === 1 ? "" : ` (and ${failures.size - 1} more)`;
   throw new ConnectionError(
     failure,

@@ -157,8 +157,8 @@ async function verifyResult(
   cluster: LiveCluster,
   total: PlanTotal,
 ): Promise<PlanResult> {
-  for (const { node, error } of plan.failedLogins) {
-    if (plan.concerns?.includes(node)) total.add(unreachableOutcome(node, error));
+  for (const { node, error, isLeftOut } of plan.failedLogins) {
+    if (isLeftOut && plan.concerns?.includes(node)) total.add(unreachableOutcome(node, error));
   }
   const error: unknown = await waitForRestartedPods(plan.stages, cluster).then(plan.verify)
     .catch((thrown: unknown) => thrown);

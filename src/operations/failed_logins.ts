@@ -29,7 +29,9 @@ export function findFailedLogins(
     const number = nodesOfStages.findIndex(({ all, optional }) =>
       all.has(node) && !optional.has(node)
     ) + 1;
-    const isLeftOut = concerns.includes(node) || nodesOfStages.some(({ all }) => all.has(node));
+    // The user has decided that a removed node gets no change.
+    const isConcerned = concerns.includes(node) && error.failure !== "removed";
+    const isLeftOut = isConcerned || nodesOfStages.some(({ all }) => all.has(node));
     const missedStages = stages.flatMap((stage, index) =>
       nodesOfStages[index]?.all.has(node) || isLeftOut && stage.concerns?.includes(node)
         ? index + 1

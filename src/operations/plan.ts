@@ -36,6 +36,10 @@ export interface Operation {
   readonly appliesAddons?: boolean;
   /** The user needs no warning about certificates that expire. */
   readonly renewsCertificates?: boolean;
+  /** Names of the nodes that may be in the cluster again, if they were removed. hakube logs in to no other removed node. */
+  readonly bringsBack?: readonly string[];
+  /** It only cleans the nodes from {@link prepare}, so hakube also logs in to removed ones. */
+  readonly cleansRemoved?: boolean;
   /** Whether the nodes from {@link prepare} may belong to another cluster. */
   readonly allowsOtherCluster?: boolean;
 }

@@ -24,7 +24,7 @@ export const scriptsField = {
   failedLogins: z.array(z.object({
     node: z.string().describe("Name of the node."),
     failure: z.string().describe(
-      "For example `unreachable`, `login-refused` or `host-key-changed`.",
+      "For example `unreachable`, `login-refused`, `host-key-changed` or `removed`.",
     ),
     message: z.string().describe("The reason, for people."),
     isLeftOut: z.boolean().describe(
@@ -38,7 +38,7 @@ export const scriptsField = {
     at: z.string().describe("In ISO 8601."),
     parts: z.array(z.string()).describe("What that change has touched, for people."),
   })).optional().describe(
-    "Changes from other copies of the files that this plan undoes or overwrites. Only the command's first plan has it.",
+    "With `--allow-old-files`: the changes that your files lack, and that this plan undoes. Only the command's first plan has it.",
   ),
   lastChange: z.object({
     startedBy: z.string().describe("`user@host`."),

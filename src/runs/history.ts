@@ -23,6 +23,8 @@ const historySchema = z.object({
     definition: z.string().max(12),
     /** The IDs that Git gives to the files that were new with it. */
     blobs: z.array(z.string().regex(/^[0-9a-f]{40}$/)).default([]),
+    /** The commit from which it was made, if the files were committed. */
+    commit: z.string().regex(/^[0-9a-f]{40,64}$/).optional(),
     /** The parts that it has changed, as they were before. */
     before: parts,
   })),

@@ -29,7 +29,7 @@ async function afterColleaguesChange() {
   return { cluster, change, restore };
 }
 
-const named = /warning: me@\S+ has changed host\.packages\.lvm2, on 2026-11-25 at 12:00 UTC/;
+const named = /me@\S+ has changed host\.packages\.lvm2, on 2026-11-25 at 12:00 UTC/;
 
 Deno.test("an old copy is refused with who changed what, until a flag allows it", async () => {
   const { cluster, change, restore } = await afterColleaguesChange();
@@ -55,25 +55,24 @@ Deno.test("the copy that has made a change takes it back without a word", async 
   const { change } = await afterColleaguesChange();
   const { code, stderr } = await change(["jq"]);
   assert.equal(code, 0, stderr);
-  assert.doesNotMatch(stderr, /undo that/);
+  assert.doesNotMatch(stderr, named);
 });
 
-Deno.test("a copy that has got a change can take it back, and its plan names the change", async () => {
+Deno.test("a copy that has got a change can take it back", async () => {
   const { change, restore } = await afterColleaguesChange();
   await restore(/\.local/);
   const { code, stderr } = await change(["jq"]);
   assert.equal(code, 0, stderr);
-  assert.match(stderr, named);
+  assert.doesNotMatch(stderr, named);
 });
 
-Deno.test("a fresh archive continues, and no option hides what it undoes", async () => {
+Deno.test("an old archive without notes is refused, unless a flag allows it", async () => {
   const { cluster, restore } = await afterColleaguesChange();
   await restore();
   await cluster.files.remove(`/site/assets/${localPaths.changes}`);
-  const { stdout, stderr } = await cluster.succeed("apply", "--dry-run", "--json");
-  assert.match(stderr, named);
+  assert.match((await cluster.fail(4, "apply", "--yes")).stderr, named);
+  const { stdout } = await cluster.succeed("apply", "--dry-run", "--json", "--allow-old-files");
   assert.match(stdout, /"undoes":\[\{"by":"me@[^}]*"parts":\["host.packages.lvm2"\]/);
-  assert.match((await cluster.succeed("apply", "--yes", "--quiet")).stderr, named);
 });
 
 Deno.test("an old copy does not install a node that a colleague has reset", async () => {
@@ -89,10 +88,10 @@ Deno.test("an old copy does not install a node that a colleague has reset", asyn
   const useNew = copyFiles(cluster);
   await useOld();
   for (const command of ["apply", "install"]) {
-    assert.match((await cluster.fail(4, command, "--yes")).stderr, /has changed membership of w1/);
+    assert.match((await cluster.succeed(command, "--yes")).stderr, /"w1" was removed/);
+    assert.ok(!cluster.logins.includes("w1"));
   }
   await useNew();
-  assert.doesNotMatch((await cluster.succeed("apply", "--dry-run")).stderr, /undo that/);
   await cluster.edit({ workers: workers.slice(0, 1) });
   await cluster.succeed("apply", "--yes");
   await useOld();
@@ -138,7 +137,7 @@ Deno.test("the history of 0.4.0 still stops an old copy, also after a later chan
     changes: [{ ...change, definition: "0123456789ab", before: { host: "" } }],
   }));
   for (const name of ["m0", "m1", "m2"]) cluster.kept.set(name, { changes });
-  assert.doesNotMatch((await cluster.succeed("install", "--yes")).stderr, /undo that/);
+  await cluster.succeed("install", "--yes");
   await useOld();
   assert.match((await cluster.fail(4, "apply", "--yes")).stderr, /ann@desk has changed host, on/);
 });
@@ -151,20 +150,20 @@ Deno.test("status names the change that the files lack, and then advises nothing
   assert.match(stdout, /\nnext: get the current files .*: git pull\n$/);
 });
 
-Deno.test("a renewal with another lifetime names the one that a colleague has chosen", async () => {
+Deno.test("a renewal from an old copy does not replace the lifetime that a colleague has chosen", async () => {
   const { cluster } = await afterColleaguesChange();
   const restore = copyFiles(cluster);
   await cluster.edit({
     kubeadm: { clusterConfiguration: { certificateValidityPeriod: "43800h" } },
   });
   await cluster.succeed("apply", "--yes");
-  await restore(/\.local/);
-  await cluster.edit({ kubeadm: {} });
-  const { stderr } = await cluster.succeed("certs", "renew", "--force", "--dry-run");
-  assert.match(stderr, /warning: me@\S+ has changed kubeadm\S*, .* may undo/);
+  await restore();
+  const renew = ["certs", "renew", "--force", "--dry-run"];
+  assert.match((await cluster.fail(4, ...renew)).stderr, /me@\S+ has changed kubeadm/);
+  await cluster.succeed(...renew, "--allow-old-files");
 });
 
-Deno.test("a reset from an old copy names the colleague who has added the node", async () => {
+Deno.test("a reset from an old copy does not remove a node that a colleague has added", async () => {
   const { cluster } = await afterColleaguesChange();
   const restore = copyFiles(cluster);
   const { workers } = JSON.parse(await cluster.definition());
@@ -172,6 +171,8 @@ Deno.test("a reset from an old copy names the colleague who has added the node",
   await cluster.edit({ workers: [...workers, added] });
   await cluster.succeed("apply", "--yes");
   await restore();
-  const { stderr } = await cluster.succeed("reset", "w1", "--dry-run");
-  assert.match(stderr, /warning: me@\S+ has changed workers.w1, .* may undo/);
+  const { stderr } = await cluster.fail(4, "reset", "w1", "--yes");
+  assert.match(stderr, /me@\S+ has changed workers.w1, /);
+  await cluster.succeed("reset", "w1", "--dry-run", "--allow-old-files");
+  await cluster.succeed("reset", "w0", "--dry-run");
 });

@@ -2,7 +2,7 @@ import { UsageError } from "../../errors.ts";
 import type { Operation } from "../../operations/plan.ts";
 import { needs } from "../../workspace/needs.ts";
 import type { CommandContext, Program } from "../cli_context.ts";
-import { drainTimeoutOption, operationCommand } from "../options.ts";
+import { drainTimeoutOption, oldFilesOption, operationCommand } from "../options.ts";
 import { example } from "../output/help_configuration.ts";
 import { overrideBudgetsOption } from "../rollout_options.ts";
 import { runOperation } from "../session/change_command.ts";
@@ -15,7 +15,8 @@ export function addResetCommand(program: Program, context: CommandContext): void
       "Remove nodes from the cluster and clean their machines. With --all, destroy the cluster.\n\n" +
         "Reset a node before you remove it from the definition, because hakube needs the entry " +
         "to log in. If a node is unreachable or no longer in the definition, hakube removes it from " +
-        "the cluster but cannot clean its machine.",
+        "the cluster but cannot clean its machine.\n\n" +
+        "A removed node stays out until you name it: hakube install NODE",
     )
     .argument("[nodes...]", "names of nodes")
     .option("--all", "reset all nodes and delete all data of the cluster")
@@ -32,6 +33,8 @@ export function addResetCommand(program: Program, context: CommandContext): void
       "only remove the nodes from the cluster: do not clean their machines, and do not log in " +
         "to workers; use it for a machine that an intruder controls",
     )
+    .option("--allow-return", "let the next apply add the nodes again, to repair them")
+    .addOption(oldFilesOption())
     .option("--other-cluster", "also clean nodes that belong to another cluster")
     .option("--purge-packages", "also uninstall Kubernetes, containerd and etcd")
     .addHelpText("after", example("hakube reset worker1", "hakube reset --all --confirm mycluster"))
@@ -42,6 +45,7 @@ export function addResetCommand(program: Program, context: CommandContext): void
 
 interface ResetOptions {
   readonly all?: true | undefined;
+  readonly allowReturn?: true | undefined;
   /** Whether to log in to the nodes and clean them. */
   readonly clean: boolean;
   readonly confirm?: string | undefined;
@@ -66,7 +70,14 @@ async function chooseReset(names: readonly string[], options: ResetOptions): Pro
   }
   const { reset } = await import("../../operations/reset/reset.ts");
   const { clean: cleans, drainTimeout: drainSeconds, force = false } = options;
-  return reset({ ...common, names, cleans, drainSeconds, force });
+  return reset({
+    ...common,
+    names,
+    cleans,
+    allowsReturn: options.allowReturn ?? false,
+    drainSeconds,
+    force,
+  });
 }
 
 /** @throws UsageError unless there are either names or `--all` */

@@ -1,12 +1,8 @@
+import { recordRemovedNodes } from "../../assets/cluster_record.ts";
 import { topKeyOf } from "../../assets/definition_digest.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
-import {
-  assertCurrentFiles,
-  type Change,
-  findUndone,
-  partsOf,
-  recordChange,
-} from "../../cluster/old_files/cluster_change.ts";
+import { type Change, recordChange } from "../../cluster/old_files/cluster_change.ts";
+import { assertCurrentFiles, findUndone } from "../../cluster/old_files/compare_copy.ts";
 import { definitionParts } from "../../cluster/old_files/definition_parts.ts";
 import type { UndoneChange } from "../../cluster/old_files/undone_changes.ts";
 import { HakubeError } from "../../errors.ts";
@@ -86,9 +82,14 @@ export class OneChange implements AsyncDisposable {
   async record(plan: Plan): Promise<void> {
     if (!this.#needsLock) return;
     await this.#lock.confirm();
-    const { cluster } = this;
+    const { cluster, cluster: { ports, assets, removedNodes }, context: { ports: { git } } } = this;
+    const change = this.#change(plan);
+    const staying = removedNodes.filter((name) => !change.returning.includes(name));
+    if (`${staying}` !== `${assets.clusterRecord?.removedNodes ?? []}`) {
+      await assets.change(() => recordRemovedNodes(ports, assets.directory, () => staying));
+    }
     const hasStages = plan.stages.length > 0;
-    this.#recordSecrets = await recordChange(cluster, this.#change(plan), this.#lock, hasStages);
+    this.#recordSecrets = await recordChange(cluster, change, this.#lock, git, hasStages);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -101,21 +102,27 @@ export class OneChange implements AsyncDisposable {
     return !this.context.needs().offersRender || this.login.options.edit !== undefined;
   }
 
-  #change({ stages }: Pick<Plan, "stages">): Change {
-    const members = stages.flatMap(({ effects = [] }) => effects)
-      .flatMap(({ node, kind }) => kind === "taint" ? [] : [[node, kind] as const]);
-    const path = this.context.needs().changesSettings ? this.login.path : undefined;
-    return { path, members: new Map(members) };
+  #change(plan: Pick<Plan, "stages">): Change {
+    const { cluster: { removedNodes }, login: { path, operation: { bringsBack = [] } } } = this;
+    const [joining, leaving] = [nodesThat("join", plan), nodesThat("leave", plan)];
+    // `apply` removes a lost node before it installs the new machine with that name.
+    const returning = [...new Set([...removedNodes, ...leaving])].filter((name) =>
+      joining.includes(name) || bringsBack.includes(name)
+    );
+    return { path: this.context.needs().changesSettings ? path : undefined, leaving, returning };
   }
 
   /** A command that does not apply the definition can still act on some of its values: a node, or the lifetime. */
-  #usedParts({ members }: Change): Parts {
+  #usedParts(plan: Pick<Plan, "stages">): Parts {
     const { cluster: { spec, runs }, login: { operation } } = this;
-    const nodes = [...members.keys()].flatMap((name) => [`masters.${name}`, `workers.${name}`]);
+    const { history } = runs.secretGuard;
+    if (this.context.needs().changesSettings) return definitionParts(spec.definition, history);
+    const nodes = nodesThat("leave", plan).flatMap((
+      name,
+    ) => [`masters.${name}`, `workers.${name}`]);
     const lifetime = "kubeadm.clusterConfiguration.certificateValidityPeriod";
     const used = [...nodes, ...operation.renewsCertificates ? [lifetime] : []];
     if (used.length === 0) return {};
-    const { history } = runs.secretGuard;
     const all = definitionParts(spec.definition, history);
     // The change that adds the first value to a key names only that key.
     const names = used.filter((name) => (all[name] ?? "") !== (history.parts[name] ?? ""))
@@ -124,16 +131,18 @@ export class OneChange implements AsyncDisposable {
   }
 
   async #check(plan: Pick<Plan, "stages">): Promise<UndoneChange[]> {
-    const { cluster, context: { needs, environment }, login: { options, path } } = this;
-    const { assets: { directory }, ports: { files }, runs: { secretGuard: { history } } } = cluster;
-    const change = this.#change(plan);
-    const parts = { ...this.#usedParts(change), ...partsOf(cluster, change) };
-    const undone = await findUndone({ path, directory, files, history, environment }, parts);
-    if (needs().offersRender && !options.allowOldFiles) {
-      assertCurrentFiles(undone, cluster.spec.definition.clusterName);
-    }
+    const { cluster, context: { ports }, login: { options, path } } = this;
+    const { assets: { directory }, runs: { secretGuard: { history } } } = cluster;
+    const copy = { path, directory, ports, history, mayFetch: true };
+    const undone = await findUndone(copy, this.#usedParts(plan));
+    if (!options.allowOldFiles) assertCurrentFiles(undone, cluster.spec.definition.clusterName);
     return undone;
   }
+}
+
+function nodesThat(wanted: "join" | "leave", { stages }: Pick<Plan, "stages">): string[] {
+  return stages.flatMap(({ effects = [] }) => effects)
+    .flatMap(({ node, kind }) => kind === wanted ? node : []);
 }
 
 function isRescue({ stages }: Plan): boolean {

@@ -1,6 +1,7 @@
 import type { RunnableScripts } from "../../assets/scripts/runnable_scripts.ts";
-import { describeBusyNodes, type LiveCluster } from "../../cluster/live_cluster.ts";
+import { describeBusyNodes, greetingsOf, type LiveCluster } from "../../cluster/live_cluster.ts";
 import { findNodesOfOtherClusters } from "../../cluster/preconditions.ts";
+import { isRemoved, RemovedNodes } from "../../cluster/removed_nodes.ts";
 import {
   type ClusterDefinition,
   namesOf,
@@ -60,7 +61,12 @@ export async function openCluster(
       logins: login.logins,
     }),
   );
-  const runs = await openRuns({ ...loaded, nodes, userSecrets }, access, login, context);
+  const { runs, removedNodes } = await logIn(
+    { ...loaded, nodes, userSecrets },
+    access,
+    login,
+    context,
+  );
   const allowed = operation.allowsOtherCluster ? namesOf(nodes) : [];
   const others = await findNodesOfOtherClusters(runs.nodes, loaded, allowed);
   const own = new Map([...runs.nodes].filter(([name]) => !others.has(name)));
@@ -68,6 +74,7 @@ export async function openCluster(
   return {
     ...loaded,
     runs,
+    removedNodes,
     userSecrets,
     masters: definition.masters.flatMap(({ nodeName }) => own.get(nodeName) ?? []),
     nodesOfOtherClusters: others,
@@ -123,13 +130,44 @@ async function checkForOldFiles(
   if (error) reportOldFiles(error, { ...check, installsKeys: installsKeys && !rescues }, context);
 }
 
+/** Logs in to the masters first, because they know which nodes were removed. */
+async function logIn(
+  cluster: Pick<ScriptRunsOptions, "spec" | "assets" | "nodes" | "userSecrets">,
+  access: ConnectOptions,
+  login: ClusterLogin,
+  context: CommandContext,
+): Promise<Pick<LiveCluster, "runs" | "removedNodes">> {
+  const { spec: { definition: { masters } }, assets: { clusterRecord, manifest }, nodes } = cluster;
+  const { operation: { bringsBack = [], cleansRemoved }, options, view } = login;
+  const admitted = [...bringsBack, ...cleansRemoved ? namesOf(nodes) : []];
+  const removed = new RemovedNodes(clusterRecord, admitted);
+  const guarded = { ...access, connect: removed.guard(access.connect) };
+  // A new cluster has no removed nodes, so its workers need not wait.
+  const first = { ...cluster, nodes: clusterRecord === undefined ? nodes : [] };
+  const runs = await openRuns(first, guarded, login, context);
+  if (clusterRecord !== undefined) {
+    removed.learn(greetingsOf(runs), manifest.clusterId);
+    for (const name of namesOf(masters)) {
+      // `cluster.json` may be older than what the masters know.
+      if (removed.refusal(name) || isRemoved(runs.failures, name)) await runs.disconnect(name);
+    }
+    const isNew = (name: string): boolean => !runs.nodes.has(name) && !runs.failures.has(name);
+    await runs.connect([...masters, ...nodes].filter(({ nodeName }) => isNew(nodeName)));
+  }
+  view.pause();
+  for (const line of options.dryRun ? describeBusyNodes({ runs }) : []) {
+    warn(context.terminal, line);
+  }
+  return { runs, removedNodes: removed.names };
+}
+
 async function openRuns(
   cluster: Pick<ScriptRunsOptions, "spec" | "assets" | "nodes" | "userSecrets">,
   access: ConnectOptions,
   { options, scripts, view, interrupts, resources }: ClusterLogin,
-  { ports, startedBy, terminal }: CommandContext,
+  { ports, startedBy }: CommandContext,
 ): Promise<ScriptRuns> {
-  const runs = resources.use(
+  return resources.use(
     await ScriptRuns.open({
       ...access,
       ...cluster,
@@ -145,7 +183,4 @@ async function openRuns(
       onEvent: (event) => view.show(event),
     }),
   );
-  view.pause();
-  for (const line of options.dryRun ? describeBusyNodes({ runs }) : []) warn(terminal, line);
-  return runs;
 }

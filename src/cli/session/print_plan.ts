@@ -1,5 +1,5 @@
 import type { RunnableScripts } from "../../assets/scripts/runnable_scripts.ts";
-import { describeUndone } from "../../cluster/old_files/cluster_change.ts";
+import { describeUndone } from "../../cluster/old_files/compare_copy.ts";
 import type { UndoneChange } from "../../cluster/old_files/undone_changes.ts";
 import { PreconditionError } from "../../errors.ts";
 import type { JsonDocument } from "../../json_document.ts";
@@ -19,7 +19,7 @@ import {
 import { withDefinition } from "../output/error_report.ts";
 import { printPreflightReport } from "../output/preflight_view.ts";
 import { limitLines } from "../output/table.ts";
-import { printDocument, type Terminal, warn } from "../output/terminal.ts";
+import { printDocument, type Terminal } from "../output/terminal.ts";
 import type { OutsideFile } from "../../workspace/inputs/approved_files.ts";
 import { type ConfirmFlags, lacksConsent } from "./confirm.ts";
 import type { PendingRender } from "./pending_render.ts";
@@ -70,7 +70,6 @@ export function printPlan(
   const endsHere = dryRun || stages.length > 0 && lacksConsent(confirmation, options, context);
   const isHidden = json || quiet && !endsHere;
   const tell = (text: SafeText): void => isHidden ? questions.explain(text) : terminal.err(text);
-  for (const line of isHidden ? undoneLines(shown) : []) warn(terminal, line);
   tell(planText(shown, verbose ?? false));
   // Programs rely on the plan being the last document of `upgrade --dry-run`, so only a failure may follow it.
   const endsWithPlan = json && document.kind === "UpgradePlan" && preflight?.passed;
@@ -99,7 +98,7 @@ function planText(shown: ShownPlan, listsAll: boolean): SafeText {
     ...withDefinition(failedLoginLines(plan.failedLogins), definition),
     ...scriptLines(shown),
     ...lastChangeLines(shown),
-    ...undoneLines(shown).map((line) => `warning: ${line}`),
+    ...undoneLines(shown),
     ...withDefinition(plan.hints ?? [], definition),
     ...outsideFiles.map(({ line }) => `not in the definition's directory: ${line}`),
   ]);
@@ -113,9 +112,8 @@ function failedLoginLines(logins: readonly FailedLogin[]): string[] {
       ...alike.map(({ node, isLeftOut, error }) =>
         `${node} ${isLeftOut ? "is left out" : "runs no script"}: ${error.message}`
       ),
-      ...(alike.find(({ isLeftOut }) => isLeftOut)?.error.hints ?? []).map((hint) =>
-        `  hint: ${hint}`
-      ),
+      ...(alike.find(({ isLeftOut, error }) => isLeftOut || error.failure === "removed")?.error
+        .hints ?? []).map((hint) => `  hint: ${hint}`),
     ]),
     ...linesIf([stop < Infinity, `So the change stops in stage ${stop}.`], [
       logins.some(({ isLeftOut }) => isLeftOut),
@@ -136,8 +134,9 @@ function lastChangeLines({ plan, lastChange }: ShownPlan): string[] {
   return [`The last change of this cluster was made by ${startedBy}, ${time}.`];
 }
 
+/** Only with `--allow-old-files` does a command get this far. */
 function undoneLines({ undone }: ShownPlan): string[] {
-  return undone.map((change) => `${describeUndone(change)}, and this plan may undo that`);
+  return undone.map((change) => `${describeUndone(change)}, and this plan undoes that`);
 }
 
 function scriptLines({ plan, scripts }: ShownPlan): string[] {

@@ -12,7 +12,7 @@ import { knownOr } from "../observation.ts";
 import { nodesWithOldMasters } from "../old_masters.ts";
 import type { ObservedState } from "../facts/facts.ts";
 import { compareDns } from "./compare_dns.ts";
-import { compareFirewalls } from "./compare_firewalls.ts";
+import { compareFirewalls, findOldRules } from "./compare_firewalls.ts";
 import { compareNetwork } from "./compare_network.ts";
 import { compareNode } from "./compare_node.ts";
 import { compareSettings } from "./compare_settings.ts";
@@ -61,6 +61,7 @@ export async function compareCluster(
         fixedBy: "install",
       })),
     ...compareFirewalls(spec.definition, observed.nodes, assets?.clusterRecord),
+    ...findOldRules(spec.definition, observed, assets?.clusterRecord),
     ...onNodes,
     ...uncomparedSecrets(userSecrets),
   ];

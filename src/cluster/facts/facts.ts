@@ -119,7 +119,10 @@ export const nodes: NodeFactReader<NodeInEffect> = {
     return {
       ...found,
       ...answer.packages !== undefined && { exiting: await readExitingPrograms(questions, found) },
-      ...answer.hasFirewall && { firewall: await ask("accepted", node.privateIP) },
+      ...answer.hasFirewall && {
+        firewall: await ask("accepted", node.privateIP),
+        firewallSources: answer.firewallSources?.match(/^[0-9a-f.:]{2,45}$/gm) ?? [],
+      },
     };
   },
 };

@@ -58,6 +58,8 @@ export interface NodeInEffect {
   readonly host: readonly HostEntry[];
   /** What its ufw or firewalld accepts; absent if neither is turned on. */
   readonly firewall?: StateAnswer<"accepted">;
+  /** The addresses for which hakube has added rules to that firewall. */
+  readonly firewallSources?: readonly string[];
   /** The version of containerd's package with its revision, such as `2.4.2-4`; empty if unknown. */
   readonly containerd: string;
   /** The text of `etcd.env`; empty on a worker. */

@@ -118,6 +118,8 @@ export const stateAnswers = {
     services: shortOutput,
     /** Empty unless ufw or firewalld may be turned on. */
     hasFirewall: shortOutput.optional(),
+    /** The addresses for which hakube has added rules, one per line. */
+    firewallSources: shortOutput.optional(),
     /** See `wrong_keys`. */
     wrongKeys: masterOutput,
     /** See `host_entries`. The library of an earlier release leaves it out. */

@@ -1,12 +1,9 @@
 /** This folder keeps an old copy of the files from undoing a colleague's change. It reads and writes the history. */
 
-import { Buffer } from "node:buffer";
 import { join } from "node:path";
 import { definitionDigest } from "../../assets/definition_digest.ts";
 import { readSeenChanges, writeSeenChanges } from "../../assets/seen_changes.ts";
-import { AssetsError } from "../../errors.ts";
-import { blobId, findObjects } from "../../git/objects.ts";
-import type { Files } from "../../ports.ts";
+import type { Git } from "../../ports.ts";
 import type { ChangeLock } from "../../runs/change_lock.ts";
 import {
   type History,
@@ -16,103 +13,53 @@ import {
   withChange,
 } from "../../runs/history.ts";
 import { assetPaths } from "../../spec/spec.ts";
-import { listNames } from "../../text.ts";
 import type { LiveCluster } from "../live_cluster.ts";
+import { membershipOf } from "../removed_nodes.ts";
+import { blobsOf, CopyInGit } from "./copy_in_git.ts";
 import { definitionParts, namedParts } from "./definition_parts.ts";
-import { changeId, findUndoneChanges, type UndoneChange } from "./undone_changes.ts";
+import { changeId } from "./undone_changes.ts";
 
 /** What one command does to the parts of the history. */
 export interface Change {
   /** Of the definition; undefined if the command does not apply it. */
   readonly path: string | undefined;
-  /** Whether each of these nodes joins or leaves, by name. */
-  readonly members: ReadonlyMap<string, "join" | "leave">;
-}
-
-/** A copy of the files, and the history of its cluster. */
-export interface ComparedCopy {
-  /** Of the definition. */
-  readonly path: string;
-  /** Of the assets. */
-  readonly directory: string;
-  readonly files: Files;
-  readonly history: History;
-  readonly environment: (name: string) => string | undefined;
+  /** Names of the nodes that it removes. */
+  readonly leaving: readonly string[];
+  /** Names of the removed nodes that may be in the cluster again, also of those that it removes itself. */
+  readonly returning: readonly string[];
 }
 
 /** The values that a change gives to the parts of the history. */
-export function partsOf({ spec, runs }: LiveCluster, { path, members }: Change): Parts {
-  const nodes = [...members].map((
-    [name, kind],
-  ) => [membershipOf(name), kind === "leave" ? "removed" : ""]);
+function partsOf(cluster: LiveCluster, { path, leaving, returning }: Change): Parts {
+  const { spec, runs, removedNodes } = cluster;
   return {
     ...path !== undefined && definitionParts(spec.definition, runs.secretGuard.history),
-    ...Object.fromEntries(nodes),
+    // A removal counts only when it has ended. But an earlier return must not outlast it.
+    ...memberships(leaving, ""),
+    ...memberships(removedNodes, "removed"),
+    ...memberships(returning, "returned"),
   };
 }
 
-/** Git can store a file with other line endings. It has no definition that comes from standard input. */
-async function blobsOf(files: Files, path: string | undefined): Promise<string[]> {
-  const content = path === undefined || path === "-" ? undefined : await files.read(path);
-  if (content === undefined) return [];
-  const plain = Buffer.from(content).toString("latin1").replaceAll("\r\n", "\n");
-  return [...new Set([blobId(content), blobId(Buffer.from(plain, "latin1"))])];
-}
-
-/** Finds the changes from other copies of the files that these values would undo or overwrite. */
-export async function findUndone(copy: ComparedCopy, all: Parts): Promise<UndoneChange[]> {
-  const { path, directory, files, history, environment } = copy;
-  const isJob = !["", "false"].includes(environment("CI") ?? "");
-  const differing = Object.keys(replacedParts(history, all));
-  if (differing.length === 0) return [];
-  const own = await blobsOf(files, path);
-  const ids = [...own, ...history.changes.flatMap(({ blobs }) => blobs)];
-  const git = await findObjects(files, path === "-" ? directory : path, ids);
-  const seen = await readSeenChanges(files, directory);
-  const wanted = Object.fromEntries(differing.map((name) => [name, all[name] ?? ""]));
-  const isCommitted = own.some((id) => git.found.has(id));
-  return findUndoneChanges(history.changes, wanted, { seen, git, isCommitted, isJob });
-}
-
-/** Says who has changed what, and when. */
-export function describeUndone({ by, at, parts }: UndoneChange): string {
-  const names = listNames(parts, 6);
-  return `${by} has changed ${names}, on ${at.slice(0, 10)} at ${at.slice(11, 16)} UTC`;
-}
-
-/** What to do about files that lack a change. */
-export const getFilesHint =
-  "get the current files from that person, or after their push with: git pull";
-
-/** @throws AssetsError if the user's files lack one of these changes */
-export function assertCurrentFiles(undone: readonly UndoneChange[], clusterName: string): void {
-  const lacking = undone.filter(({ isLacking }) => isLacking);
-  if (lacking.length === 0) return;
-  throw new AssetsError(
-    `your files are older than the last change of "${clusterName}", and would undo it`,
-    [
-      ...lacking.map(describeUndone),
-      getFilesHint,
-      "to undo the change on purpose, add --allow-old-files",
-    ],
-  );
+function memberships(nodes: readonly string[], state: "removed" | "returned" | ""): Parts {
+  return Object.fromEntries(nodes.map((name) => [membershipOf(name), state]));
 }
 
 /**
  * Tells the masters about a change before it starts, and notes that this copy has made it.
  * @param hasStages without them, the masters are only told if the definition has changed
- * @returns a function that adds the secrets of the runs so far
+ * @returns a function that adds the secrets of the runs so far, and the nodes that they have removed
  */
 export async function recordChange(
   cluster: LiveCluster,
   change: Change,
   lock: ChangeLock,
+  git: Git,
   hasStages: boolean,
 ): Promise<() => Promise<void>> {
   const { history, sent } = cluster.runs.secretGuard;
   const all = partsOf(cluster, change);
-  const entry = await noteChange(cluster, change, namedParts(history, all));
-  const leaving = [...change.members].flatMap(([name, kind]) => kind === "leave" ? [name] : []);
+  const entry = await noteChange(cluster, change, namedParts(history, all), git);
   if (hasStages || Object.keys(entry.before).length > 0) {
     const started = withChange(history, all, entry);
     await lock.write(started, removedMasters(cluster, started));
@@ -120,19 +67,22 @@ export async function recordChange(
   let written = "{}";
   return async () => {
     const secrets: Parts = Object.assign({}, ...sent.values());
-    if (written === JSON.stringify(secrets)) return;
-    written = JSON.stringify(secrets);
+    const recorded = cluster.assets.clusterRecord?.removedNodes ?? [];
+    const gone = memberships(change.leaving.filter((name) => recorded.includes(name)), "removed");
+    const added = { ...secrets, ...gone };
+    if (written === JSON.stringify(added)) return;
+    written = JSON.stringify(added);
     // The first value of a secret replaces nothing, but a rotation can replace it in the same command.
     const parts = Object.assign({}, ...[...sent.values()].reverse(), history.parts);
     const before = { ...entry.before, ...replacedParts({ ...history, parts }, secrets) };
-    const withSecrets = withChange(history, { ...all, ...secrets }, { ...entry, before });
-    await lock.write(withSecrets, [...leaving, ...removedMasters(cluster, withSecrets)]);
+    const withSecrets = withChange(history, { ...all, ...added }, { ...entry, before });
+    await lock.write(withSecrets, [...change.leaving, ...removedMasters(cluster, withSecrets)]);
   };
 }
 
 /**
  * Names the masters that a reset has emptied. They still answer while the definition lists them, but must not get files of the
- * cluster again. The history alone cannot tell, because it also counts a master as removed if its reset has failed.
+ * cluster again. The history alone cannot tell, because earlier releases count a master as removed if its reset has failed.
  */
 function removedMasters({ masters }: LiveCluster, { parts }: History): string[] {
   // A reset of the whole cluster deletes every copy of the history, so none is left that names them.
@@ -142,16 +92,14 @@ function removedMasters({ masters }: LiveCluster, { parts }: History): string[] 
     .filter((name) => isForgotten || parts[membershipOf(name)] === "removed");
 }
 
-function membershipOf(node: string): string {
-  return `membership of ${node}`;
-}
-
 async function noteChange(
   cluster: LiveCluster,
   { path }: Change,
   before: Parts,
+  git: Git,
 ): Promise<PastChange> {
   const { spec, assets: { directory }, startedBy: by, ports: { files, clock } } = cluster;
+  const ports = { files, git };
   const { clusterId, changes } = cluster.runs.secretGuard.history;
   const seen = await readSeenChanges(files, directory) ?? { clusterId, definitions: [], own: [] };
   const isNew = (id: string): boolean => !changes.some(({ blobs }) => blobs.includes(id));
@@ -163,7 +111,9 @@ async function noteChange(
   // Masters that were all rebuilt have lost their history, but the copies still have its numbers.
   const last = Math.max(changes.at(-1)?.number ?? 0, seen.number ?? 0);
   const definition = path === undefined ? "" : definitionDigest(spec.definition).slice(0, 12);
-  const entry = { number: last + 1, by, at: clock.now().toISOString(), definition, blobs, before };
+  const tracked = path === undefined ? undefined : await CopyInGit.find({ path, directory, ports });
+  const origin = { definition, blobs, commit: await tracked?.commit() };
+  const entry = { number: last + 1, by, at: clock.now().toISOString(), ...origin, before };
   const made = Object.keys(before).length > 0 ? [changeId(entry)] : [];
   const own = [...seen.own.filter((id) => changes.some((one) => changeId(one) === id)), ...made];
   const known = path === undefined

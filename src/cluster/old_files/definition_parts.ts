@@ -1,4 +1,11 @@
-import { keyContents, keyDigests, personalKey, topKeyOf } from "../../assets/definition_digest.ts";
+import {
+  contentDigests,
+  type KeyContents,
+  keyContents,
+  personalKey,
+  topKeyOf,
+  writtenContents,
+} from "../../assets/definition_digest.ts";
 import { jsonDigest } from "../../assets/digest.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { type History, type Parts, replacedParts } from "../../runs/history.ts";
@@ -11,16 +18,30 @@ const maxValues = 1000;
  * such as `host.packages.jq`. Those that only the history has are empty.
  */
 export function definitionParts(definition: ClusterDefinition, history: History): Parts {
-  const parts = keyDigests(definition);
-  for (const [key, contents] of keyContents(definition)) {
+  const known = Object.keys(history.parts).filter(isOfDefinition).map((name) => [name, ""]);
+  return { ...Object.fromEntries(known), ...partsIn(keyContents(definition)) };
+}
+
+/** The parts of a definition whose files are unknown. */
+export function writtenParts(written: Readonly<Record<string, unknown>>): Parts {
+  return partsIn(writtenContents(written));
+}
+
+/** Whether a part of the history comes from the definition. */
+export function isOfDefinition(part: string): boolean {
+  return !/^(secret|membership of) /.test(part);
+}
+
+function partsIn(all: KeyContents): Parts {
+  const parts = contentDigests(all);
+  for (const [key, contents] of all) {
     const values = contents.flatMap(([name, value], index) =>
       index === 0 && name === key ? valuesOf(value, key) : valuesOf(value, `${name}.content`)
     ).filter(([name]) => name !== key);
     if (values.length > maxValues) continue;
     for (const [name, value] of values) parts[name.slice(0, 400)] = jsonDigest(value).slice(0, 12);
   }
-  const known = Object.keys(history.parts).filter((name) => !/^(secret|membership of) /.test(name));
-  return { ...Object.fromEntries(known.map((name) => [name, ""])), ...parts };
+  return parts;
 }
 
 /** Describes a change by the values that it replaces. If one side has only the checksum of their key, it names that. */

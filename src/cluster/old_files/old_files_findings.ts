@@ -1,7 +1,7 @@
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { HakubeError } from "../../errors.ts";
 import { note, problem, type StatusFinding } from "../cluster_status.ts";
-import { type ComparedCopy, describeUndone, findUndone } from "./cluster_change.ts";
+import { type ComparedCopy, describeUndone, findUndone } from "./compare_copy.ts";
 import { definitionParts } from "./definition_parts.ts";
 
 /**
@@ -10,12 +10,17 @@ import { definitionParts } from "./definition_parts.ts";
  */
 export async function findOldFiles(
   definition: ClusterDefinition,
-  copy: ComparedCopy,
+  copy: Omit<ComparedCopy, "mayFetch">,
   hasProblems: boolean,
 ): Promise<StatusFinding[]> {
+  const unsure = (reason: string): StatusFinding[] => [
+    note("old-files", `cannot tell whether your files are current: ${reason}`),
+  ];
   try {
-    const undone = await findUndone(copy, definitionParts(definition, copy.history));
-    return undone.filter(({ isLacking }) => isLacking).slice(-3).map((change) =>
+    const parts = definitionParts(definition, copy.history);
+    const undone = await findUndone({ ...copy, mayFetch: false }, parts);
+    if (undone[0]?.doubt !== undefined) return unsure(undone[0].doubt);
+    return undone.slice(-3).map((change) =>
       (hasProblems ? problem : note)(
         "old-files",
         `your files lack a change: ${describeUndone(change)}`,
@@ -23,6 +28,6 @@ export async function findOldFiles(
     );
   } catch (error) {
     if (!(error instanceof HakubeError)) throw error;
-    return [note("old-files", `cannot tell whether your files are current: ${error.message}`)];
+    return unsure(error.message);
   }
 }

@@ -1,22 +1,19 @@
 import type { SeenChanges } from "../../assets/seen_changes.ts";
 import type { Parts, PastChange } from "../../runs/history.ts";
+import type { ChangesInGit } from "./copy_in_git.ts";
 
 /** What shows which changes one copy of the files has had. */
 export interface Copy {
   readonly seen: SeenChanges | undefined;
-  /** The files of changes that its repository has, and whether a missing one proves anything. */
-  readonly git: { readonly found: ReadonlySet<string>; readonly isComplete: boolean };
-  /** Whether Git has its definition as it is. */
-  readonly isCommitted: boolean;
-  /** Whether a CI system has checked it out. */
-  readonly isJob: boolean;
+  /** undefined if Git does not track the files. */
+  readonly git: ChangesInGit | undefined;
 }
 
-/** A change from another copy, which a plan would undo or overwrite. */
+/** A change that a copy lacks, and that its plan would undo or overwrite. */
 export interface UndoneChange extends Pick<PastChange, "by" | "at"> {
   readonly parts: readonly string[];
-  /** Whether the copy lacks it. Otherwise, someone may have edited or reverted it on purpose. */
-  readonly isLacking: boolean;
+  /** Why hakube cannot be sure that the copy lacks it. */
+  readonly doubt?: string;
 }
 
 /** Identifies a change. Numbers alone start again in a new cluster. */
@@ -24,31 +21,31 @@ export function changeId({ number, at }: Pick<PastChange, "number" | "at">): str
   return `${number} ${at}`;
 }
 
-/** Finds the changes from other copies that have touched these parts. @param wanted the new values */
+/** Finds the changes that have touched these parts, and that the copy lacks. @param wanted the new values */
 export function findUndoneChanges(
   changes: readonly PastChange[],
   wanted: Parts,
-  { seen, git, isCommitted, isJob }: Copy,
+  { seen, git }: Copy,
 ): UndoneChange[] {
-  // Each change of the definition builds on all before it.
-  const lastKnown = changes.findLastIndex(({ number, definition, blobs }) =>
-    number <= (seen?.number ?? 0) || blobs.some((id) => git.found.has(id)) ||
-    definition !== "" && seen?.definitions.some((digest) => digest.startsWith(definition))
+  const lastNoted = changes.findLastIndex(({ number, definition }) =>
+    definition !== "" &&
+    (number <= (seen?.number ?? 0) || seen?.definitions.some((one) => one.startsWith(definition)))
   );
-  const isUsed = seen?.number !== undefined;
-  return changes.flatMap((change, index) => {
-    const { by, at, before } = change;
-    const isLast = (part: string) => changes.findLast((one) => part in one.before) === change;
-    const parts = Object.keys(before)
-      .filter((part) => Object.hasOwn(wanted, part) && (index > lastKnown || isLast(part)));
-    if (parts.length === 0 || seen?.own.includes(changeId(change))) return [];
-    const goesBack = parts.some((part) => before[part] === wanted[part]);
-    // A reset changes no file, but the change of the definition after it does.
-    const hasFiles = changes.slice(index).some(({ blobs }) => blobs.length > 0);
-    // A fresh clone may have a later commit, even if nobody has committed the files of the change itself.
-    const isProven = git.isComplete && hasFiles
-      ? isUsed || !isJob && (goesBack || !isCommitted)
-      : isUsed && goesBack;
-    return [{ by, at, parts, isLacking: index > lastKnown && isProven }];
+  const newer = changes.slice((git?.lastInBranch ?? -1) + 1);
+  const goesBack = (part: string): boolean =>
+    part in wanted && newer.some(({ before }) => before[part] === wanted[part]);
+  // The notes in the assets stay when someone switches to another branch. So they count only for what is in no other commit.
+  const isReceived = (change: PastChange): boolean =>
+    seen?.own.includes(changeId(change))
+      // An amended commit leaves the first one behind, but a switch or a stash also brings old values back.
+      ? !(git?.isKept(change) && Object.keys(change.before).some(goesBack))
+      : changes.indexOf(change) <= lastNoted && !git?.wasCommitted(change);
+  const received = new Set(newer.filter(isReceived));
+  return newer.flatMap((change, index) => {
+    const later = newer.slice(index).filter((one) => received.has(one));
+    const parts = Object.keys(change.before).filter((part) =>
+      Object.hasOwn(wanted, part) && !later.some(({ before }) => part in before)
+    );
+    return parts.length === 0 ? [] : [{ by: change.by, at: change.at, parts }];
   });
 }

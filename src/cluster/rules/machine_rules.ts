@@ -3,6 +3,7 @@ import { etcd, masters } from "../facts/facts.ts";
 import { type MasterStates, mastersWhere } from "../facts/master_state.ts";
 import type { MirrorStatus, SnapshotStatus } from "../cluster_status.ts";
 import { lostWorkerHint } from "../lost_workers.ts";
+import { isRemoved } from "../removed_nodes.ts";
 import { readAgainHint, UnansweredError } from "../required_facts.ts";
 import { findingIf, type Rule, rule, type RuleFinding } from "./rule.ts";
 import { isExampleRecipient } from "../../definition/example_recipients.ts";
@@ -19,6 +20,7 @@ export const machineRules: readonly Rule[] = [
     hint: switchOn,
     find: ({ failures, etcd }, { spec }) =>
       namesOf(spec.definition.masters).flatMap((node) => {
+        if (isRemoved(failures, node)) return [];
         const message = failures.get(node)?.message;
         if (failures.get(node) instanceof UnansweredError) {
           return [{ node, message: `${message}`, hint: readAgainHint }];
@@ -43,7 +45,7 @@ export const machineRules: readonly Rule[] = [
         const reason = failures.get(node)?.message;
         const message = `its services and settings are not checked: ${reason}`;
         const isNote = !(failures.get(node) instanceof UnansweredError);
-        return findingIf(reason !== undefined, {
+        return findingIf(reason !== undefined && !isRemoved(failures, node), {
           node,
           message,
           isNote,

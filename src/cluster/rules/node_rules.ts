@@ -4,6 +4,7 @@ import { hasJoinedItself } from "../../spec/autoscaling.ts";
 import { knownOr } from "../observation.ts";
 import type { KubernetesNode } from "../facts/cluster_state.ts";
 import { kubernetesNodes, masters } from "../facts/facts.ts";
+import { isRemoved, removedHints } from "../removed_nodes.ts";
 import { findingIf, type Rule, rule, type RuleFinding, type Work } from "./rule.ts";
 
 /** Declares a rule that looks at each node that the API lists. If the list is unreadable, `api-silent` reports that. */
@@ -43,13 +44,29 @@ export const nodeRules: readonly Rule[] = [
       }),
   }),
   rule({
+    id: "node-removed",
+    reads: {},
+    blocks: ["restart", "new-keys", "stop", "defrag"],
+    isLasting: true,
+    find: ({ failures }, { spec }) =>
+      namesOf(allNodes(spec.definition)).filter((name) => isRemoved(failures, name)).map((
+        node,
+      ) => ({
+        node,
+        message: "was removed from the cluster, but is still in the definition",
+        hint: removedHints(node).join(", "),
+      })),
+  }),
+  rule({
     id: "node-missing",
     reads: { kubernetesNodes },
     blocks: ["restart"],
-    find({ kubernetesNodes }, { spec }) {
+    find({ kubernetesNodes, failures }, { spec }) {
       if (kubernetesNodes.kind !== "known") return [];
       const listed = new Set(kubernetesNodes.value.map(({ name }) => name));
-      return namesOf(allNodes(spec.definition)).filter((name) => !listed.has(name))
+      return namesOf(allNodes(spec.definition)).filter((name) =>
+        !listed.has(name) && !isRemoved(failures, name)
+      )
         .map((node) => ({ node, message: "is in the definition, but not in the cluster" }));
     },
   }),
@@ -143,7 +160,7 @@ function findOtherAddresses(
     const steps = role === "master"
       ? "its machine has got a new address, or your files may be old"
       : "your files may be old; if its machine has got a new address, it has to join again: " +
-        `hakube reset DEFINITION ${node}, then hakube apply DEFINITION`;
+        `hakube reset --allow-return DEFINITION ${node}, then hakube apply DEFINITION`;
     return findingIf(found.length > 0 && !found.includes(privateIP), {
       node,
       message: `has the address ${found[0]} in the cluster, but ${privateIP} in the definition; ` +

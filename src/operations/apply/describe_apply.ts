@@ -5,6 +5,7 @@ import {
   differenceFields,
   differenceSchema,
 } from "../../cluster/compare/difference.ts";
+import { isRemoved } from "../../cluster/removed_nodes.ts";
 import { type DocumentFields, jsonDocument } from "../../json_document.ts";
 import { linesIf } from "../../text.ts";
 import { addonsField } from "../addons/addons.ts";
@@ -72,7 +73,7 @@ export function describeApply(
     postponed,
     update: [...differences.damaged, ...changedScripts],
     remove: extra,
-    unreachable: [...runs.failures.keys()],
+    unreachable: [...runs.failures.keys()].filter((name) => !isRemoved(runs.failures, name)),
     renewsCertificates: changesVersions(differences) || differences.isRenewalDue ||
       differences.dueWorkers.length > 0,
   };

@@ -2,12 +2,16 @@ import { recordRepairs } from "../../assets/cluster_record.ts";
 import { EncryptionKeyAssets } from "../../assets/rotate_shared_keys.ts";
 import { findReadyMasters } from "../../cluster/coordinator.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { isRemoved } from "../../cluster/removed_nodes.ts";
 import type { SnapshotDifferences } from "../../snapshots/compare_snapshot.ts";
 import { type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
 import type { Stage } from "../plan.ts";
 import { type PlannedScript, scriptsOf } from "../planned_scripts.ts";
 import type { RunSequence } from "../sequence.ts";
 import { movesPodRanges, podRangeNodes, podRangeRepair, restorePodRanges } from "./pod_ranges.ts";
+
+/** The repair for a snapshot that may still have nodes which were removed since. */
+export const removedNodesRepair = "removed-nodes";
 
 /** Names what has to be updated in restored data. The assets record this list until it is done. */
 export function workAfterRestore(differences: SnapshotDifferences): string[] {
@@ -55,6 +59,7 @@ export function afterRestoreScripts(
 ): PlannedScript[] {
   const has = (name: string): boolean => repairs?.includes(name) ?? true;
   return scriptsOf([
+    has(removedNodesRepair) && "forget",
     has("settings") && "restore_settings",
     has("ca") && "remove_old_cas",
     has("tokens") && "replace_tokens",
@@ -67,7 +72,7 @@ export function afterRestoreScripts(
 
 /** Describes the field `repairs`. */
 export const repairsMeaning =
-  "What will be updated in the restored data: `settings`, `secrets`, `tokens`, `ca` or `join-tokens`. " +
+  "What will be updated in the restored data: `removed-nodes`, `settings`, `secrets`, `tokens`, `ca` or `join-tokens`. " +
   "After a restore to empty machines, also `pod-ranges`.";
 
 /**
@@ -82,13 +87,29 @@ export async function finishRestore(
   const { spec, assets, ports } = cluster;
   const { directory, clusterRecord } = assets;
   const encryption = new EncryptionKeyAssets({ spec, directory, ports });
-  await updateRestored(sequence, clusterRecord?.repairs ?? [], {
-    masters: namesOf(spec.definition.masters).filter((name) => !bare.includes(name)),
+  const repairs = clusterRecord?.repairs ?? [];
+  const masters = mastersToRestore(cluster).filter((name) => !bare.includes(name));
+  // First, because until then, their machines can read the Secrets of the pods that the snapshot has on them.
+  for (const leaving of repairs.includes(removedNodesRepair) ? stillRemoved(cluster) : []) {
+    await sequence.run(masters[0] ?? "", "forget", { leaving });
+  }
+  await updateRestored(sequence, repairs, {
+    masters,
     keyName: (await encryption.keys())[0]?.name ?? "",
     dropOldKeys: () => assets.change(() => encryption.dropOldKeys()),
   });
   await restorePodRanges(sequence, podRangeNodes(cluster), cluster.say);
   if (sequence.failed === undefined) await recordRepairs(ports, directory, []);
+}
+
+/** Names of the masters of the definition, except those that were removed. */
+export function mastersToRestore({ spec, runs }: LiveCluster): string[] {
+  return namesOf(spec.definition.masters).filter((name) => !isRemoved(runs.failures, name));
+}
+
+/** The command that finishes a restore may have brought some of them back, and has logged in to those. */
+function stillRemoved({ removedNodes, runs }: LiveCluster): string[] {
+  return removedNodes.filter((name) => !runs.nodes.has(name));
 }
 
 /** Leaves {@link finishRestore} to the command that creates the control plane, even if the data needs no update. */
@@ -109,7 +130,7 @@ export function afterRestoreStages(
 ): Stage[] {
   const repairs = cluster.assets.clusterRecord?.repairs ?? [];
   const { definition } = cluster.spec;
-  const masters = namesOf(definition.masters);
+  const masters = mastersToRestore(cluster);
   const nodes = [...new Set([...masters, ...podRangeNodes(cluster)])];
   const run = async (sequence: RunSequence): Promise<void> => {
     if (options.onlyIfReady && (await findReadyMasters(cluster)).length < masters.length) {

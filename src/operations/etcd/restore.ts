@@ -4,7 +4,7 @@
 
 import { queryAttachments } from "../../cluster/attachments.ts";
 import { describeMovedVolumes, findMovedVolumes, type MovedVolume } from "./moved_volumes.ts";
-import { recordTrustedCAs } from "../../assets/cluster_record.ts";
+import { recordRepairs, recordTrustedCAs } from "../../assets/cluster_record.ts";
 import { expiringCertificates } from "../../assets/expiring_certificates.ts";
 import {
   type LiveCluster,
@@ -13,6 +13,7 @@ import {
   type WorkContext,
 } from "../../cluster/live_cluster.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";
+import { isRemoved } from "../../cluster/removed_nodes.ts";
 import { fetchSnapshot, isInBucket } from "../../snapshots/fetch_snapshot.ts";
 import {
   type CheckedSnapshot,
@@ -24,8 +25,8 @@ import { SnapshotSession } from "../../snapshots/snapshot_session.ts";
 import { transferProgress } from "../../snapshots/transfer_progress.ts";
 import { mapLimit } from "../../concurrency.ts";
 import { unlessAborted } from "../../deadline.ts";
-import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
-import { linesIf } from "../../text.ts";
+import { allNodes, type ClusterDefinition, namesOf } from "../../definition/cluster_definition.ts";
+import { linesIf, listNames } from "../../text.ts";
 import {
   AssetsError,
   ConnectionError,
@@ -36,7 +37,13 @@ import type { Operation, Plan, Stage } from "../plan.ts";
 import type { RunSequence } from "../sequence.ts";
 import { planPackService } from "../serve_pack.ts";
 import { type Run, scriptsIn } from "../stage_runs.ts";
-import { afterRestoreScripts, finishRestore, finishRestoreLater } from "./after_restore.ts";
+import {
+  afterRestoreScripts,
+  finishRestore,
+  finishRestoreLater,
+  mastersToRestore,
+  removedNodesRepair,
+} from "./after_restore.ts";
 import { type MasterClaims, rollbackSource } from "./master_claims.ts";
 import {
   type AfterRestore,
@@ -127,7 +134,7 @@ export async function planData(
   takeOver: boolean,
   rollback?: Run,
 ): Promise<PlannedRestore> {
-  const { masters } = cluster.spec.definition;
+  const { masters } = withoutRemoved(cluster);
   // An interrupted restore may still be running. Plan from the state that it leaves.
   await refreshGreetings(cluster);
   const bare = namesOf(masters).filter((name) =>
@@ -162,7 +169,7 @@ export function restorePlan(
   planned: PlannedRestore,
   purpose: Pick<Stage, "title" | "details" | "after"> = { title: "restore etcd", details: [] },
 ): Plan {
-  const { definition } = cluster.spec;
+  const definition = withoutRemoved(cluster);
   const { snapshot, claims, inputs, bare, movedVolumes } = planned;
   const { resumed } = claims;
   const summary = {
@@ -199,7 +206,7 @@ export function restorePlan(
       changes: namesOf(definition.masters),
       runs: { nodes: namesOf(allNodes(definition)), scripts, run },
     }],
-    notes,
+    notes: [...notes, ...describeRemoved(cluster)],
     confirmation: {
       kind: "name",
       consequence: `this resets "${definition.clusterName}" to the state in the snapshot`,
@@ -208,13 +215,35 @@ export function restorePlan(
   };
 }
 
+/** A removed node gets neither data nor keys. */
+function withoutRemoved({ spec: { definition }, runs }: LiveCluster): ClusterDefinition {
+  const [masters = [], workers = []] = [definition.masters, definition.workers].map((nodes) =>
+    nodes.filter(({ nodeName }) => !isRemoved(runs.failures, nodeName))
+  );
+  return { ...definition, masters, workers };
+}
+
+function describeRemoved({ removedNodes: names }: LiveCluster): string[] {
+  return linesIf([
+    names.length > 0,
+    `These nodes were removed, and hakube removes them from the restored data too: ${
+      listNames(names, 10)
+    }`,
+  ]);
+}
+
 async function replaceData(
   sequence: RunSequence,
   cluster: LiveCluster,
   { snapshot, claims, inputs, rollback }: PlannedRestore,
 ): Promise<RestoreResult> {
-  const { masters, workers } = cluster.spec.definition;
+  const { masters, workers } = withoutRemoved(cluster);
   await uploadSnapshot(cluster, snapshot, inputs);
+  if (cluster.removedNodes.length > 0) {
+    const { ports, assets, assets: { directory, clusterRecord } } = cluster;
+    const repairs = new Set(clusterRecord?.repairs).add(removedNodesRepair);
+    await assets.change(() => recordRepairs(ports, directory, [...repairs]));
+  }
   if (snapshot.fit !== undefined) await prepareAfterRestore(snapshot.fit, cluster);
   const nodes = { masters: namesOf(masters), workers: namesOf(workers) };
   return await restoreEtcd(sequence, nodes, inputs, claims.resumed !== undefined, rollback);
@@ -267,9 +296,9 @@ export async function inScratchDirectory<Result>(
 }
 
 /** A master that keeps its old data would diverge from the others. */
-function assertAllMastersConnected({ runs, spec }: LiveCluster): void {
-  const masters = new Set(namesOf(spec.definition.masters));
-  const failures = [...runs.failures].filter(([name]) => masters.has(name));
+function assertAllMastersConnected(cluster: LiveCluster): void {
+  const masters = new Set(mastersToRestore(cluster));
+  const failures = [...cluster.runs.failures].filter(([name]) => masters.has(name));
   if (failures.length === 0) return;
   const hint = "a restore needs all masters; if some are lost for good, remove them from the " +
     "definition, run hakube render, and restore again";

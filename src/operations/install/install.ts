@@ -5,6 +5,7 @@ import { recordOpenFirewall } from "../../assets/cluster_record.ts";
 import { assertSameAddress } from "../../assets/cluster_settings.ts";
 import { readKubernetesCA } from "../../assets/kubernetes_ca.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { isRemoved } from "../../cluster/removed_nodes.ts";
 import { selectNodes } from "../../cluster/select_nodes.ts";
 import { namesOf, type NodeDefinition } from "../../definition/cluster_definition.ts";
 import { UsageError } from "../../errors.ts";
@@ -43,6 +44,7 @@ export function install(request: InstallRequest): Operation {
   }
   return {
     installsKeys: true,
+    bringsBack: request.names,
     appliesAddons: request.names.length === 0,
     async prepare({ spec, assets }) {
       await assertScriptsCanRun(spec, assets);
@@ -55,7 +57,8 @@ export function install(request: InstallRequest): Operation {
 
 async function planInstall(cluster: LiveCluster, request: InstallRequest): Promise<Plan> {
   const { spec, assets, assets: { clusterRecord: before } } = cluster;
-  const chosen = selectNodes(spec, request.names);
+  const chosen = selectNodes(spec, request.names)
+    .filter(({ nodeName }) => !isRemoved(cluster.runs.failures, nodeName));
   const [installation] = await Promise.all([
     planInstallation(cluster, chosen, request.allowPartial),
     // Loading the CA takes a moment, which hakube has while it waits for the masters. The runs report a damaged one.

@@ -3,7 +3,8 @@ import { uncheckedRule } from "../../cluster/compare/setting_differences.ts";
 import { newKeysHint } from "../../cluster/compare_keys.ts";
 import { mastersWithBadData } from "../../cluster/facts/exiting_programs.ts";
 import { knownOr } from "../../cluster/observation.ts";
-import { getFilesHint } from "../../cluster/old_files/cluster_change.ts";
+import { getFilesHint } from "../../cluster/old_files/compare_copy.ts";
+import { isRemoved, removedHints } from "../../cluster/removed_nodes.ts";
 import { UnansweredError } from "../../cluster/required_facts.ts";
 import type { RuleFinding } from "../../cluster/rules/rule.ts";
 import { allNodes, namesOf } from "../../definition/cluster_definition.ts";
@@ -189,12 +190,26 @@ function compareManifests({ background }: Diagnosis, cause: Cause): NextStep {
   );
 }
 
+/** The step has no command that lets the node in, because only a person knows whether its machine is safe. */
+function settleRemoved(diagnosis: Diagnosis, cause: Cause): NextStep {
+  const { node = "" } = cause;
+  if (!knownOr(diagnosis.observed.kubernetesNodes, []).some(({ name }) => name === node)) {
+    return byPerson(cause, removedHints(node).join(", "));
+  }
+  return byPerson(
+    cause,
+    `the cluster still has ${node}; to keep it, run hakube install DEFINITION ${node}; to finish its removal`,
+    afterRender(diagnosis, `hakube reset DEFINITION ${node}`),
+  );
+}
+
 /** What a person can do about the findings of each rule. Causes come before their symptoms. */
 const advice: Readonly<Record<string, Advice>> = {
   "etcd-silent": regainQuorum,
   "etcd-no-quorum": regainQuorum,
   "etcd-no-leader": speedUpEtcd,
   "etcd-slow": speedUpEtcd,
+  "node-removed": settleRemoved,
   "etcd-unhealthy": repairEtcd,
   "keeps-exiting": explainExits,
   "api-not-ready": readLog("the API server", (node) => podLog(node, "kube-apiserver")),
@@ -227,6 +242,7 @@ export function askPerson(
     for (const cause of problems.filter((one) => one.rule === rule)) {
       const { node } = cause;
       if (node === undefined || nodes.has(node)) return advise(diagnosis, cause);
+      if (isRemoved(failures, node)) return settleRemoved(diagnosis, cause);
       if (!defined.includes(node)) {
         if (rule === "node-extra") return advise(diagnosis, cause);
         continue;

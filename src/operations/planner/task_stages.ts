@@ -98,7 +98,7 @@ async function comparedStage(task: Task, situation: ComparedSituation): Promise<
 }
 
 async function removeNodes(
-  { cluster, compared }: ComparedSituation,
+  { cluster, compared, differences }: ComparedSituation,
   names: readonly string[],
 ): Promise<Stage> {
   const { drainSeconds } = compared.request;
@@ -106,6 +106,7 @@ async function removeNodes(
     names,
     settings: { drainSeconds, force: false, forceQuorumLoss: false, purgePackages: false },
     uncleaned: "it is a new one, and still empty",
+    returning: differences.replaced,
   };
   return removalStage(cluster, await planRemoval(cluster, removal), removal);
 }

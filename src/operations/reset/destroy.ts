@@ -20,6 +20,7 @@ export interface DestroyRequest
 export function destroy(request: DestroyRequest): Operation {
   return {
     allowsOtherCluster: request.allowsOtherCluster,
+    cleansRemoved: true,
     prepare({ spec: { definition } }) {
       const { clusterName } = definition;
       if (request.confirm !== clusterName) {

@@ -3,6 +3,7 @@
  */
 
 import * as z from "zod";
+import { recordRemovedNodes } from "../../assets/cluster_record.ts";
 import { removedNodes } from "../../assets/orphans.ts";
 import { greetingsOf, type LiveCluster, type LoadedCluster } from "../../cluster/live_cluster.ts";
 import { observe } from "../../cluster/observe.ts";
@@ -59,6 +60,8 @@ export interface ResetRequest extends Omit<ResetSettings, "forceQuorumLoss"> {
   /** The name of the cluster, if etcd may lose its quorum. */
   readonly forceQuorumLoss: string | undefined;
   readonly allowsOtherCluster: boolean;
+  /** Whether the next `apply` may add the nodes again. */
+  readonly allowsReturn?: boolean;
 }
 
 /** Removes nodes from the cluster, and cleans their machines. */
@@ -66,6 +69,8 @@ export function reset(request: ResetRequest): Operation {
   const { names, cleans, allowsOtherCluster } = request;
   return {
     allowsOtherCluster,
+    cleansRemoved: cleans,
+    bringsBack: request.allowsReturn ? names : [],
     prepare(cluster) {
       const { definition } = cluster.spec;
       confirmQuorumLoss(request.forceQuorumLoss, definition.clusterName);
@@ -86,7 +91,8 @@ async function makePlan(cluster: LiveCluster, request: ResetRequest): Promise<Pl
   const { clusterName } = definition;
   const settings = { ...request, forceQuorumLoss: request.forceQuorumLoss !== undefined };
   const masters = definition.masters.filter(({ nodeName }) => !names.includes(nodeName));
-  const removal = { names, settings, uncleaned: cleans ? undefined : "you used --no-clean" };
+  const uncleaned = cleans ? undefined : "you used --no-clean";
+  const removal = { names, settings, uncleaned, returning: request.allowsReturn ? names : [] };
   const plan = cluster.assets.clusterRecord === undefined
     ? planCleaning(names, cluster)
     : await blameUnreachable(cluster, masters, () => planRemoval(cluster, removal));
@@ -108,20 +114,25 @@ async function makePlan(cluster: LiveCluster, request: ResetRequest): Promise<Pl
     ],
     notes: release.notes,
     confirmation: ask("Remove these nodes from the cluster?"),
-    nextSteps: () => nextSteps(plan, hasMasters && definition.loadBalancer.type === "external"),
+    nextSteps: () =>
+      nextSteps(plan, removal, hasMasters && definition.loadBalancer.type === "external"),
   };
 }
 
-function nextSteps({ coordinator }: ResetPlan, changesUserLoadBalancer: boolean): string[] {
+function nextSteps(
+  { coordinator }: ResetPlan,
+  { names, returning }: Removal,
+  changesUserLoadBalancer: boolean,
+): string[] {
+  if (returning.length > 0) return ["To add them again: hakube apply DEFINITION"];
   return linesIf(
     // Without a coordinator, the machines were only cleaned.
-    [coordinator !== undefined, "The cluster refuses these nodes until you install them again."],
     [
       coordinator !== undefined,
-      "If an attacker had access to a machine, give its replacement another node name, because " +
-      "Kubernetes cannot revoke the old certificate.",
+      "These nodes stay out of the cluster. If an attacker had access to a machine, give its replacement " +
+      "another node name, because Kubernetes cannot revoke the old certificate.",
     ],
-    [true, "To add them again: hakube apply DEFINITION"],
+    [true, `To add them again: hakube install DEFINITION ${names.join(" ")}`],
     [
       true,
       "To remove them for good, delete them from the definition, then run: hakube render --prune DEFINITION",
@@ -136,6 +147,8 @@ export interface Removal {
   readonly settings: ResetSettings;
   /** Why hakube leaves their machines alone; undefined: it cleans those that it can reach. */
   readonly uncleaned: string | undefined;
+  /** Names of those that `apply` may add again. The others stay out. */
+  readonly returning: readonly string[];
 }
 
 /** @throws UsageError for an unknown node; PreconditionError */
@@ -182,7 +195,13 @@ export function removalStage(cluster: LiveCluster, plan: ResetPlan, removal: Rem
       ]),
       ...removesMember ? lostWayBack(cluster) : [],
     ],
-    runs: removalProcedure(plan, removal.settings),
+    runs: removalProcedure(plan, removal.settings, async (name) => {
+      if (removal.returning.includes(name)) return;
+      const { ports, assets } = cluster;
+      await assets.change(() =>
+        recordRemovedNodes(ports, assets.directory, (all) => [...all, name])
+      );
+    }),
     effects: plan.coordinator === undefined
       ? []
       : removal.names.map((node) => ({ kind: "leave", node, isForced: removal.settings.force })),

@@ -22,10 +22,12 @@ interface RemovalRun extends Run {
 /**
  * Removes nodes from a running cluster, one after another. The outcome of a node includes what other nodes did for it.
  * After a failure, the same command continues there.
+ * @param onRemoved gets each node that has left the cluster
  */
 export function removalProcedure(
   { coordinator, nodes }: ResetPlan,
   settings: ResetSettings,
+  onRemoved: (name: string) => Promise<void> = () => Promise.resolve(),
 ): Procedure {
   const removals = nodes.map((node) => ({ node, runs: removalRuns(coordinator, node, settings) }));
   const names = nodes.map(({ name }) => name);
@@ -38,6 +40,7 @@ export function removalProcedure(
     async run(sequence) {
       for (const { node, runs } of removals) {
         await sequence.finish(node.name, () => removeNode(sequence.runs, node, runs));
+        if (coordinator !== undefined && sequence.failed === undefined) await onRemoved(node.name);
       }
     },
   };

@@ -2,11 +2,12 @@
 # Deletes a node that has left the cluster. Runs on one master. run.json contains the name of the node (`leaving`).
 #
 # This comes last, when the node's kubelet has stopped. If it still runs, the API servers refuse to register the
-# node again.
+# node again. It also runs after a restore, whose data may have the node.
 
 use operations/parts/removed_nodes.sh
 
 forget_steps() {
+  wait_step api-server 300 wait_for_api_server
   step refuse 120 leaving_node_is_refused  refuse_leaving_node
   step node   120 node_is_gone             delete_node
 }
@@ -16,10 +17,15 @@ leaving_node_is_refused() { node_is_refused "$(decision leaving)"; }
 refuse_leaving_node() { refuse_node "$(decision leaving)"; }
 
 # ---------------------------------------------------------------------------------------------------------
-# node: deletes the Node object. Kubernetes then deletes its pods.
+# node: deletes the Node object and its pods. Kubernetes would wait a minute with the pods, and for so long
+# the machine could read their Secrets.
 
 node_is_gone() {
   if node_exists "$(decision leaving)"; then die "the node $(decision leaving) still exists"; fi
 }
 
-delete_node() { kubectl_admin delete node "$(decision leaving)" --ignore-not-found --timeout=60s; }
+delete_node() {
+  kubectl_admin delete node "$(decision leaving)" --ignore-not-found --timeout=60s
+  kubectl_admin delete pods --all-namespaces --field-selector="spec.nodeName=$(decision leaving)" \
+    --force --grace-period=0 --wait=false --ignore-not-found
+}

@@ -81,7 +81,10 @@ Deno.test("a master with an old disk", async (test) => {
       const inputs = { etcd: "existing", quorumSeen: "yes" };
       const { code, stderr } = await m2.call("restore_start", "wait_for_quorum", inputs);
       assert.equal(code, 1);
-      assert.match(stderr, /last error:\npanic: tocommit.*\n.* run hakube reset m2, then/);
+      assert.match(
+        stderr,
+        /last error:\npanic: tocommit.*\n.* run hakube reset --allow-return m2, then/,
+      );
     });
     assert.ok(seconds < 45);
   });

@@ -1,6 +1,7 @@
 import { fileURLToPath } from "node:url";
 import { setImmediate } from "node:timers/promises";
 import { denoFiles } from "../../../src/adapters/deno_files.ts";
+import { installedGit } from "../../../src/adapters/installed_git.ts";
 import type { CliContext } from "../../../src/cli/cli_context.ts";
 import { runProgram } from "../../../src/cli/program.ts";
 import type { Files, Http, Ports, Prompter, Screen, Ssh } from "../../../src/ports.ts";
@@ -117,6 +118,8 @@ function stoppedWhenReady(context: CliContext, terminal: FakeTerminal): CliConte
 export function offlinePorts(files: Files, now?: string): Ports {
   return {
     files,
+    // Only files on a real disk can be in a repository.
+    git: installedGit,
     http: { get: rejectConnection },
     ssh: noNetwork,
     installedSsh: { connect: rejectConnection },

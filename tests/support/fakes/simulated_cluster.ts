@@ -175,8 +175,8 @@ export class SimulatedCluster extends Rig {
   readonly files: ProgramFiles;
   /** The spec whose settings the cluster stores. */
   #stored!: ClusterSpec;
-  /** Names of the nodes that were reset while they were off. */
-  readonly #removed = new Set<string>();
+  /** Names of the nodes that etcd lists as removed. */
+  readonly removed = new Set<string>();
   /** The last break of the connections to each node. */
   readonly #breaks = new Map<string, symbol>();
   readonly #random = new SeededRandom();
@@ -452,8 +452,11 @@ export class SimulatedCluster extends Rig {
       await this.#load().catch((error) => assert.ok(error instanceof OutdatedAssetsError));
     }
     if (phase === "node" && !this.#isInstalled(name)) await this.#installNode(name);
-    if (phase === "node") this.#removed.delete(name);
-    if (phase === "forget" && this.unreachable.has(leaving)) this.#removed.add(leaving);
+    if (phase === "allow_return") {
+      const { nodes } = JSON.parse(bundle.get("run.json") ?? "");
+      for (const returning of nodes.split(" ")) this.removed.delete(returning);
+    }
+    if (phase === "forget") this.removed.add(leaving);
     if (phase === "forget") this.nodes.delete(leaving);
     const node = this.#node(name);
     const { spec } = this.#loaded;
@@ -569,7 +572,7 @@ export class SimulatedCluster extends Rig {
     return nodeGreeting({
       ...(this.#isMaster(name) ? { ...master, etcdVersion } : {}),
       ...this.kept.get(name),
-      removedNodes: [...this.#removed],
+      removedNodes: [...this.removed],
       joined: true,
       kubeletHasCertificate: true,
       caSha256: this.ownState(name).facts?.caSha256 ??
@@ -729,6 +732,7 @@ export class SimulatedCluster extends Rig {
       disks: "Avail Mounted on\n50000000000 /\n",
       ...node?.report,
       hasFirewall: this.firewalls.has(name) ? "yes" : "",
+      firewallSources: "",
     };
     const pem = node?.certificates.get(kubeletCertificate);
     const certificate = btoa(pem ?? "");

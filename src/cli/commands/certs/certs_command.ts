@@ -5,6 +5,7 @@ import type { CommandContext, ParentCommand, Program } from "../../cli_context.t
 import {
   clusterCommand,
   durationParser,
+  oldFilesOption,
   operationCommand,
   parseCount,
   withLoginOptions,
@@ -47,6 +48,7 @@ function addListCommand(certs: ParentCommand, context: CommandContext): void {
 
 function addRenewCommand(certs: ParentCommand, context: CommandContext): void {
   operationCommand(certs, "renew", needs.operate)
+    .addOption(oldFilesOption())
     .summary("renew the certificates in the assets and on the nodes")
     .description(
       "Renew all certificates that expire soon, or that have a shorter lifetime than the definition, except the CAs.\n\n" +

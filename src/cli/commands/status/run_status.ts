@@ -1,9 +1,10 @@
 import { readAcceptedKeys } from "../../../assets/accepted_keys.ts";
 import { compareCluster } from "../../../cluster/compare/compare_cluster.ts";
 import { NoClusterError } from "../../../cluster/no_cluster.ts";
+import { isRemoved, type MasterMemory, RemovedNodes } from "../../../cluster/removed_nodes.ts";
 import { findOldFiles } from "../../../cluster/old_files/old_files_findings.ts";
 import { newestHistory } from "../../../runs/history.ts";
-import type { Observation } from "../../../cluster/observation.ts";
+import { knownOr, type Observation } from "../../../cluster/observation.ts";
 import {
   checkCluster,
   checkDifferences,
@@ -11,7 +12,11 @@ import {
   type StatusObservation,
   withNextStep,
 } from "../../../cluster/status.ts";
-import { allNodes, type ClusterDefinition } from "../../../definition/cluster_definition.ts";
+import {
+  allNodes,
+  type ClusterDefinition,
+  type NodeDefinition,
+} from "../../../definition/cluster_definition.ts";
 import {
   type ClusterStatus,
   clusterStatusSchema,
@@ -67,6 +72,33 @@ export async function runStatus(
   return status.healthy ? 0 : exitCodes["check-failed"];
 }
 
+/** Reads the nodes, except those that were removed. If the masters know others than `cluster.json`, it reads again. */
+async function observeMembers(
+  access: ReachedNodes,
+  ...readMore: Parameters<typeof observeReached>[3][]
+): Promise<StatusObservation> {
+  const { spec: { definition }, assets } = access;
+  const nodes = allNodes(definition);
+  const removed = new RemovedNodes(assets?.clusterRecord);
+  const guarded = { ...access, connect: removed.guard(access.connect) };
+  const seen = await observeReached(guarded, nodes, statusFacts, ...readMore);
+  const members = knownOr(seen.etcd, undefined)?.map(({ name }) => name);
+  const masters = [...seen.masters].map(([name, { history }]): [string, MasterMemory] => [
+    name,
+    {
+      removedNodes: [],
+      changes: history,
+      initialised: members?.includes(name) ? "yes" : "unknown",
+    },
+  ]);
+  removed.learn(new Map(masters), assets?.manifest.clusterId ?? "");
+  const isRight = ({ nodeName }: NodeDefinition): boolean =>
+    isRemoved(seen.failures, nodeName) === removed.names.includes(nodeName);
+  return nodes.every(isRight)
+    ? seen
+    : await observeReached(guarded, nodes, statusFacts, ...readMore);
+}
+
 /**
  * Reads the report that `hakube status` prints. A support archive has it too.
  * @param access to all nodes
@@ -78,13 +110,12 @@ export async function readStatus(
   options: ReadOptions,
   context: CommandContext,
 ): Promise<ClusterStatus> {
-  const { ports, environment } = context;
+  const { ports } = context;
   const { spec, spec: { definition } } = access;
-  const nodes = allNodes(definition);
   const mirrors = new MirrorReader(definition, ports);
   const secrets = await readUsableSecrets(definition, path, context);
   const signingKeys = new SigningKeyReader({ definition, credentials: secrets.credentials }, ports);
-  const observed = await observeReached(access, nodes, statusFacts, mirrors.read, signingKeys.read);
+  const observed = await observeMembers(access, mirrors.read, signingKeys.read);
   assertMasterReached(definition, observed);
   const { assets } = access;
   const background = {
@@ -104,7 +135,7 @@ export async function readStatus(
     [...observed.masters.values()].map((master) => master.history),
     assets?.manifest.clusterId ?? "",
   );
-  const copy = { path, directory: options.assetsDir, files: ports.files, history, environment };
+  const copy = { path, directory: options.assetsDir, ports, history };
   const findings = [...found.findings, ...await findOldFiles(definition, copy, !found.healthy)];
   const isRendered = findings.every(({ rule }) => rule !== "not-rendered");
   // Without a cluster, there is nothing to repair.

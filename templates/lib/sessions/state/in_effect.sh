@@ -11,7 +11,8 @@ in_effect() { # PATTERN...
   answer units unit_states "$@" -- files describe_files "$@" -- kubelet cat /var/lib/kubelet/config.yaml \
     -- kubeletFlags cat /var/lib/kubelet/kubeadm-flags.env -- kubeletCertificate kubelet_certificate \
     -- kubeletPolicies kubelet_policies -- sysctls wrong_sysctls -- services expected_services -- host host_entries \
-    -- hasFirewall has_firewall -- packages packages -- kubeletLogin kubelet_login_certificate \
+    -- hasFirewall has_firewall -- firewallSources firewall_sources -- packages packages \
+    -- kubeletLogin kubelet_login_certificate \
     -- disks df --block-size=1 --output=avail,target / /var/log /var/lib/{containerd,kubelet} "${on_master[@]}"
 }
 
@@ -26,6 +27,12 @@ packages() {
 # Listing the rules of a firewall is slow, so hakube asks for them only if this prints something.
 has_firewall() {
   if [[ -d /run/firewalld ]] || [[ -f /etc/ufw/ufw.conf && $(</etc/ufw/ufw.conf) == *$'\nENABLED=yes'* ]]; then echo yes; fi
+}
+
+# Prints the addresses for which hakube has added rules to the firewall.
+firewall_sources() {
+  if [ ! -e /var/lib/hakube/firewall ]; then return 0; fi
+  sed --quiet --regexp-extended 's/.*(from |source address=)([0-9a-f.:]+) .*/\2/p' /var/lib/hakube/firewall | sort --unique
 }
 
 # Asks about the units of packages, and those among these files. One that does not exist would take systemd just as long.

@@ -53,26 +53,31 @@ async function compromisedWorker(admin: Administrator, addMetric: AddMetric): Pr
   // hakube does not need the machine, so the intruder cannot stop it by refusing the login.
   await expectSuccess(onMachine("w0", "mv", "/home/ubuntu/.ssh", "/home/ubuntu/ssh"));
   const reset = ["reset", "w0", "--no-clean", "--force", "--yes"];
+  await admin.succeed("etcd", "snapshot", "with-intruder.db");
   await admin.succeed(...reset);
   await expectSuccess(onMachine("w0", "mv", "/home/ubuntu/ssh", "/home/ubuntu/.ssh"));
-  for (const kubeconfig of credentials) {
-    await assertRefused(intrude(kubeconfig, "register", "w0"), /was removed from the cluster/);
-    await assertRefused(
-      intrude(kubeconfig, "request_certificate", "w0"),
-      /was removed from the cluster/,
-    );
-    await assertRefused(
-      intrude(kubeconfig, "kubectl", "get", "secret", "on-w0"),
-      /forbidden/i,
-    );
-  }
-  await assertHealthy(admin, ["m0"], 2);
+  await assertOut(admin);
+  await admin.succeed("apply", "--yes");
+  await assertOut(admin);
+  await admin.succeed("etcd", "restore", "with-intruder.db", "--confirm", "lab", "--yes");
+  await assertOut(admin);
 
   const again = await measureSeconds(() => admin.succeed("install", "w0"));
   addMetric("removed worker added again", again);
   await assertHealthy(admin, ["m0"], 3);
   // That is why SECURITY.md recommends another name after an attack.
   await expectSuccess(intrude(keptKubeconfig, "request_certificate", "w0"));
+}
+
+/** Asserts that the credentials of w0 are good for nothing. */
+async function assertOut(admin: Administrator): Promise<void> {
+  const removed = /was removed from the cluster/;
+  for (const kubeconfig of credentials) {
+    await assertRefused(intrude(kubeconfig, "register", "w0"), removed);
+    await assertRefused(intrude(kubeconfig, "request_certificate", "w0"), removed);
+    await assertRefused(intrude(kubeconfig, "kubectl", "get", "secret", "on-w0"), /forbidden/i);
+  }
+  await assertHealthy(admin, ["m0"], 2);
 }
 
 /** Asserts that the pods on w0 cannot change other nodes, or give w0 a role. */

@@ -76,7 +76,10 @@ async function returnWithOldDisk(admin: Administrator, addMetric: AddMetric): Pr
   const { stdout } = await admin.fail(7, "status", "--quiet");
   assert.match(stdout, /^problem: m2: its service etcd keeps exiting with \[panic: tocommit/);
   await assertApplyEndsLike(admin, stdout);
-  await heal(admin, addMetric, ["hakube reset cluster.yaml m2", "hakube apply cluster.yaml"]);
+  await heal(admin, addMetric, [
+    "hakube reset --allow-return cluster.yaml m2",
+    "hakube apply cluster.yaml",
+  ]);
 }
 
 async function moveMaster(admin: Administrator, addMetric: AddMetric): Promise<void> {
@@ -94,7 +97,10 @@ async function moveMaster(admin: Administrator, addMetric: AddMetric): Promise<v
   const { stdout } = await admin.fail(7, "status", "--quiet");
   assert.match(stdout, /^problem: m2: has the address \S+ in the cluster, but \S+\.42 in/);
   await assertApplyEndsLike(admin, stdout);
-  await heal(admin, addMetric, ["hakube reset cluster.yaml m2", "hakube apply cluster.yaml"]);
+  await heal(admin, addMetric, [
+    "hakube reset --allow-return cluster.yaml m2",
+    "hakube apply cluster.yaml",
+  ]);
 }
 
 async function fillRootDisk(admin: Administrator, addMetric: AddMetric): Promise<void> {
