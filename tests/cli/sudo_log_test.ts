@@ -38,5 +38,6 @@ Deno.test("a sudo that records its input stops changes, but no status, backup or
     const checks = new Set(commands.map((command) => command.includes(recorded)));
     assert.deepEqual([...checks], [isRefused], `${line}: ${stderr}`);
     assert.equal(/records its input \(log_input\)/.test(stdout + stderr), isRefused, stderr);
+    if (/^(?:install|apply)/.test(line)) assert.match(stderr, /!log_input.* sudo tee /);
   }
 });

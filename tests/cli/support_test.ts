@@ -108,7 +108,7 @@ Deno.test("support hides each secret that a node prints, in each form", async ()
 
 Deno.test("support leaves out a password in a mount, in place of a path, and in a key", async () => {
   const cluster = await SimulatedCluster.install();
-  const mount = { device: "//10.0.0.1/share", path: "/mnt/share", type: "cifs" };
+  const mount = { device: "//10.0.0.1/share", path: "/srv/share", type: "cifs" };
   const chart = { url: "https://charts.example/Tulip-1/a.tgz", sha256: "a".repeat(64) };
   const changes = [
     { host: { mounts: [{ ...mount, options: "ro,user=backup%Tulip-4711" }] } },

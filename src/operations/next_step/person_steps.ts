@@ -55,7 +55,10 @@ function reachNode(diagnosis: Diagnosis, cause: Cause): NextStep | undefined {
   const failure = diagnosis.observed.failures.get(node);
   if (failure === undefined) return undefined;
   if (failure instanceof UnansweredError) return readAgain(cause);
-  if (failure.failure === "host-key-changed") return byPerson(cause, failure.hints.join("; "));
+  // If sudo is the problem, a test of the login shows nothing.
+  if (["host-key-changed", "sudo"].includes(failure.failure) && failure.hints.length > 0) {
+    return byPerson(cause, failure.hints.join("; "));
+  }
   if (failure.failure === "host-key-unknown") {
     return byPerson(
       cause,
