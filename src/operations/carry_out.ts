@@ -10,7 +10,7 @@ import { affectedNodes, type PlanDocument, type Stage, workOf } from "./plan.ts"
 import { onlyPlanned } from "./planned_scripts.ts";
 import { anyCoordinator, RunSequence } from "./sequence.ts";
 import { procedureOf } from "./stage_runs.ts";
-import { waitForRestartedPods } from "./wait_for_pods.ts";
+import { findHealthyNodes, waitForRestartedPods } from "./wait_for_pods.ts";
 
 /** How far a plan has come. */
 export interface PlanResult {
@@ -51,6 +51,7 @@ export async function carryOut(
 ): Promise<PlanResult> {
   const { stages } = plan;
   const total = new PlanTotal(stages, cluster);
+  const healthy = await findHealthyNodes(stages, cluster);
   for (const [index, stage] of stages.entries()) {
     const { nodes, scripts, run } = procedureOf(stage.runs);
     const runs = stage.spec === undefined ? cluster.runs : cluster.runs.withSpec(stage.spec);
@@ -73,7 +74,7 @@ export async function carryOut(
     total.addStage(index, sequence, error);
     if (error !== undefined || sequence.failed !== undefined) return total.end(index, error);
   }
-  return await verifyResult(plan, cluster, total);
+  return await verifyResult(plan, healthy, cluster, total);
 }
 
 /** Adds up the stages of a plan twice: by the node that runs a script, and by the node that it affects. */
@@ -154,13 +155,14 @@ async function checkAgain(stage: Stage, cluster: LiveCluster): Promise<void> {
 /** Ends a plan whose stages have all succeeded. */
 async function verifyResult(
   plan: CheckedPlan,
+  healthy: readonly string[],
   cluster: LiveCluster,
   total: PlanTotal,
 ): Promise<PlanResult> {
   for (const { node, error, isLeftOut } of plan.failedLogins) {
     if (isLeftOut && plan.concerns?.includes(node)) total.add(unreachableOutcome(node, error));
   }
-  const error: unknown = await waitForRestartedPods(plan.stages, cluster).then(plan.verify)
+  const error: unknown = await waitForRestartedPods(plan.stages, healthy, cluster).then(plan.verify)
     .catch((thrown: unknown) => thrown);
   if (error !== undefined) total.withdrawSuccess("not finished: the cluster is not as planned");
   return total.end(plan.stages.length, error);

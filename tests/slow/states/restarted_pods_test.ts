@@ -1,5 +1,6 @@
 /** A kubelet reports a restarted program late. These tests show how the commands end in the meantime. */
 import assert from "node:assert/strict";
+import { exitCodes } from "../../../src/errors.ts";
 import { damage } from "../../support/fakes/damaged_states.ts";
 import { SimulatedCluster } from "../../support/fakes/simulated_cluster.ts";
 
@@ -59,18 +60,21 @@ for (const line of ["apply", "install m2"]) {
   });
 }
 
-Deno.test("a pod that stays broken gets a warning, but only if its node has restarted", async () => {
+Deno.test("a pod that stays broken fails the command, but only if it was ready before", async () => {
   const cluster = await withLateScheduler(Infinity);
+  const broken = await cluster.hakube("reboot", "m2");
+  assert.equal(broken.code, exitCodes["check-failed"], broken.stderr);
+  assert.match(broken.stderr, /have not become ready\n.*m2: its kube-scheduler is not ready/);
   const other = await cluster.succeed("reboot", "w0");
   assert.doesNotMatch(other.stderr, waiting);
   const { stderr } = await cluster.succeed("reboot", "m2");
   assert.match(stderr, /warning: m2: its kube-scheduler is not ready/);
 });
 
-Deno.test("install succeeds with a warning if it cannot read the pods after its scripts", async () => {
+Deno.test("install is no success if it cannot read the pods after its scripts", async () => {
   const cluster = await SimulatedCluster.install();
   cluster.afterRun = () => cluster.failRequest = () => "lost";
-  const { stderr } = await cluster.succeed("install", "m2");
-  assert.match(stderr, waiting);
-  assert.match(stderr, /warning: no master answers/);
+  const { code, stderr } = await cluster.hakube("install", "m2");
+  assert.equal(code, exitCodes["check-failed"], stderr);
+  assert.match(stderr, /have not become ready\n.*no master answers/);
 });
