@@ -361,3 +361,16 @@ Deno.test("a finding about disk space names only the limit that the disk misses"
     assert.deepEqual(report.findings.map((finding) => finding.needed), [needed]);
   }
 });
+
+Deno.test("checkMeasurements() applies the kubelet's limit for a disk unless evictionHard names that disk", () => {
+  const nodes = [
+    nodeMeasurement(w0, { disks: disksWith(disk("/var/lib/containerd", 12)) }),
+  ];
+  const said = (signal: string): string => {
+    const kubeletConfiguration = { evictionHard: { [signal]: "1Gi" } };
+    const kubeadm = { ...resolvedDefinition().kubeadm, kubeletConfiguration };
+    return found(nodes, checkContext({ definition: resolvedDefinition({ kubeadm }) })).join();
+  };
+  assert.match(said("memory.available"), /no pods can start/);
+  assert.equal(said("imagefs.available"), "");
+});

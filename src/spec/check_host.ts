@@ -3,11 +3,12 @@ import type { ClusterDefinition } from "../definition/cluster_definition.ts";
 import { draftHosts, type LocatedHost } from "../definition/definition_draft.ts";
 import { errorAt, errorAtKey, type FindingAt, warningAt } from "../definition/finding.ts";
 import { allHostFiles, shortUnitName } from "../definition/host_settings.ts";
+import type { JsonPath } from "../definition/json_path.ts";
 import { quote } from "../text.ts";
 import { checkMountEntries } from "./check_mount_entries.ts";
 import { clusterSpec } from "./cluster_spec.ts";
 import { containerdImportHarms, containerdImportProblem } from "./containerd_imports.ts";
-import { fileHarms, kernelNeeds, sysctlHarm } from "./harm_at_boot.ts";
+import { certain, fileHarms, type Harm, kernelNeeds, sysctlHarm } from "./harm_at_boot.ts";
 import { usesKubeProxy } from "./kubeadm_documents.ts";
 import { nodePaths } from "./node_paths.ts";
 import { keepsSwap } from "./node_settings.ts";
@@ -124,14 +125,14 @@ function checkSysctls(
       );
     }
     const harm = sysctlHarm(name, value, needs);
-    if (harm) {
-      return [
-        warningAt([...path, "sysctl", name], "harmful-setting", `${name} ${harm}`, "remove it"),
-      ];
-    }
+    if (harm) return [reportHarm([...path, "sysctl", name], name, harm)];
     if (!ofKubeProxy.test(name) || !usesKubeProxy(definition)) return [];
     return report(`kube-proxy sets ${name}`, "use conntrack in kubeadm.kubeProxyConfiguration");
   });
+}
+
+function reportHarm(path: JsonPath, subject: string, { message, isCertain }: Harm): FindingAt {
+  return (isCertain ? errorAt : warningAt)(path, "harmful-setting", `${subject} ${message}`);
 }
 
 const reservedPaths: Reserved = [
@@ -175,8 +176,8 @@ function checkFiles(
     if (file === undefined) return [];
     const problem = containerdImportProblem(target, file.text);
     if (problem) return [errorAt(place, "host-file", `${quote(file.reference)} ${problem}`)];
-    return [...containerdImportHarms(target, file.text), ...fileHarms(file, needs)]
-      .map((harm) => warningAt(place, "harmful-setting", `${quote(file.reference)} ${harm}`));
+    return [...containerdImportHarms(target, file.text).map(certain), ...fileHarms(file, needs)]
+      .map((harm) => reportHarm(place, quote(file.reference), harm));
   });
 }
 

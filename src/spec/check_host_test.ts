@@ -70,22 +70,32 @@ Deno.test("a file in host is a text or a secret file", () => {
   assert.deepEqual(errors(entry(secret, "/etc/shadow")), ["reserved-on-host"]);
 });
 
-function harms(host: object, text = ""): number {
-  assert.deepEqual(errors({ host }, text), [], text);
-  return brokenRules({ host }, { fileText: () => text }).filter((rule) =>
-    rule.includes("harmful-setting")
-  ).length;
+function harms(host: object, text = ""): string {
+  const rules = brokenRules({ host }, { fileText: () => text });
+  // A running cluster that has them still needs backups and restores.
+  assert.deepEqual(
+    brokenRules({ host }, { fileText: () => text, changesSettings: false })
+      .filter((rule) => !rule.startsWith("warning:")),
+    [],
+  );
+  return rules.filter((rule) => !rule.startsWith("warning:") || rule.includes("harmful-setting"))
+    .map((rule) => rule.replace(/ .*/, "")).join();
 }
 
-Deno.test("checkHost() warns about harm at the next boot, so that a master can still be replaced", () => {
-  for (const name of ["default", "eth0", "flannel/1"]) {
+const [refused, warned] = ["harmful-setting", "warning:harmful-setting"];
+
+Deno.test("checkHost() refuses harm at the next boot, and warns if it is only possible", () => {
+  const interfaces = { "default": refused, "eth0": warned, "flannel/1": warned };
+  for (const [name, expected] of Object.entries(interfaces)) {
     assert.deepEqual(
       [0, "00", "0x0", 1].map((value) =>
         harms({ sysctl: { [`net.ipv4.conf.${name}.forwarding`]: value } })
       ),
-      [1, 1, 1, 0],
+      [expected, expected, expected, ""],
     );
   }
+  assert.equal(harms(file("/usr/local/sbin/isolate"), "sysctl net.ipv4.ip_forward=0"), warned);
+  assert.equal(harms(file("/etc/nftables.conf", { restart: "nftables" }), "flush ruleset"), "");
   const old = 'version = 2\n[plugins."io.containerd.grpc.v1.cri"';
   const other = '.containerd.runtimes.other]\nruntime_type = "io.containerd.runc.v2"';
   const harmful = {
@@ -107,11 +117,11 @@ Deno.test("checkHost() warns about harm at the next boot, so that a master can s
     ],
   };
   for (const [path, texts] of Object.entries(harmful)) {
-    for (const text of texts) assert.equal(harms(file(path), text), 1, text);
+    for (const text of texts) assert.equal(harms(file(path), text), refused, text);
   }
   assert.equal(
     harms(file("/etc/containerd/conf.d/a.toml"), `${old}${other}\noptions.SystemdCgroup = true`),
-    0,
+    "",
   );
 });
 
@@ -143,7 +153,7 @@ Deno.test("checkHost() accepts a CIS list, except for what cannot work", () => {
         { sysctl, ...file("/etc/modprobe.d/CIS.conf", { mode }) },
         `${blocked}# blacklist overlay`,
       ),
-      0,
+      "",
     );
   }
   for (const mode of ["0666", "4755"]) {

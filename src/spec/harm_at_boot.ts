@@ -7,8 +7,20 @@ import type { NodeSpec } from "./spec.ts";
 
 /**
  * Finds entries of `host` that a running node survives, so that they pass its trial, and that break it at the next boot.
- * They are warnings: a cluster that has them must still be able to replace a master.
  */
+
+/** What an entry does to a node. */
+export interface Harm {
+  /** The end of a sentence about the entry. */
+  readonly message: string;
+  /** False if that depends on what hakube does not know, such as whether anything runs a script. */
+  readonly isCertain: boolean;
+}
+
+/** A harm that always happens. */
+export function certain(message: string): Harm {
+  return { message, isCertain: true };
+}
 
 /** What the nodes need from their kernel. */
 export interface KernelNeeds {
@@ -52,41 +64,54 @@ export function kernelNeeds(
   };
 }
 
-/** @returns the end of a sentence about the setting, if it does harm */
+/** @returns undefined if the setting does no harm */
 export function sysctlHarm(
   name: string,
   value: string | number,
   { hasIpv6 }: KernelNeeds,
-): string | undefined {
+): Harm | undefined {
   const isOff = parseInt(`${value}`) === 0;
   if (name.startsWith("net.ipv6.") && !hasIpv6) return undefined;
   if (isOff && /^net\.ipv[46]\.(?:ip_forward|conf\.(?!lo\.).+\.forwarding)$/.test(name)) {
-    return "turns forwarding off, so pods lose their network, at the next boot at the latest";
+    return {
+      message: "turns forwarding off, so pods lose their network, at the next boot at the latest",
+      // Pods may not use a single interface.
+      isCertain: /\.(?:ip_forward|(?:all|default|\*)\.forwarding)$/.test(name),
+    };
   }
   if (!isOff && /\.(?:all|default|\*)\.disable_ipv6$/.test(name)) {
-    return "turns IPv6 off, which the pods of this cluster use";
+    return certain("turns IPv6 off, which the pods of this cluster use");
   }
   return !isOff && name === "kernel.modules_disabled"
-    ? "keeps the pod network from loading its modules after the next boot"
+    ? certain("keeps the pod network from loading its modules after the next boot")
     : undefined;
 }
 
-/** @returns for each harm, the end of a sentence about the file */
-export function fileHarms({ path, text, restart }: HostFile, needs: KernelNeeds): string[] {
+/** Lists each harm of a file once. */
+export function fileHarms({ path, text, restart }: HostFile, needs: KernelNeeds): Harm[] {
   const active = text.replaceAll("\\\n", "").replaceAll(/^[ \t]*[#;].*/gm, "");
-  return [
-    ...new Set([
-      ...sysctlsIn(active).flatMap(([name, value]) => sysctlHarm(name, value, needs) ?? []),
-      ...linesIf([
-        restart === undefined && firewallFile.test(path),
-        "could block logins at the next boot; name the firewall's service in restart, so that the node tries it",
-      ]),
-      ...misnamedMount(path, active),
-      ...blockedModules(path, active).filter((name) => needs.modules.has(name))
-        .map((name) => `blocks the module ${name}, which the node needs after its next boot`),
-    ]),
+  const ofKernel = [
+    ...sysctlsIn(active).flatMap(([name, value]) => sysctlHarm(name, value, needs) ?? []),
+    ...blockedModules(path, active).filter((name) => needs.modules.has(name))
+      .map((name) =>
+        certain(`blocks the module ${name}, which the node needs after its next boot`)
+      ),
   ];
+  const harms = [
+    ...ofKernel.map((harm) => readAtBoot.test(path) ? harm : { ...harm, isCertain: false }),
+    ...linesIf([
+      restart === undefined && firewallFile.test(path),
+      "could block logins at the next boot; name the firewall's service in restart, so that the node tries it",
+    ]).map(certain),
+    ...misnamedMount(path, active).map(certain),
+  ];
+  // Of equal messages, the last one stays.
+  const sorted = harms.toSorted((one, other) => Number(one.isCertain) - Number(other.isCertain));
+  return [...new Map(sorted.map((harm) => [harm.message, harm])).values()];
 }
+
+const readAtBoot =
+  /\/(?:modprobe|tmpfiles)\.d\/.*\.conf$|^\/etc\/(?:ufw\/sysctl\.conf$|default\/grub|systemd\/networkd\.conf|rc\.local$)/;
 
 const firewallFile =
   /^\/etc\/(?:(?:sysconfig\/)?(?:nftables|ip6?tables)\b|ufw\/.*\.rules$|firewalld\/)/;

@@ -164,7 +164,7 @@ Deno.test("the assets get the hidden files that a template can read, and no othe
   ]);
 });
 
-Deno.test("validate warns about add-ons that do not fit the rest of the definition", async () => {
+Deno.test("validate names add-ons that do not fit the rest of the definition", async () => {
   const pool = (addresses: string) =>
     `addons: [{ name: pool, manifest: [{ apiVersion: metallb.io/v1beta1, kind: IPAddressPool, metadata: { name: a }, spec: { addresses: [${addresses}] } }] }]`;
   const ipvs = (more: string) =>
@@ -181,11 +181,12 @@ Deno.test("validate warns about add-ons that do not fit the rest of the definiti
       '{ "properties": { "a": { "$ref": "https://schemas.example/a.json" } } }',
   };
   const cases = [
-    [pool("10.20.0.15-10.20.0.25"), /pool "10.20.0.15-10.20.0.25" overlaps 10.20.0.20,/],
-    [pool("10.20.0.8/30"), /overlaps 10.20.0.10,/],
-    [pool("10.96.1.0/24"), /overlaps 10.96.0.0\/12,/],
+    [pool("10.20.0.15-10.20.0.25"), /error: .*pool "10.20.0.15-10.20.0.25" overlaps 10.20.0.20,/],
+    [pool("10.20.0.8/30"), /error: .*overlaps 10.20.0.10,/],
+    [pool("10.96.1.0/24"), /error: .*overlaps 10.96.0.0\/12,/],
     [pool("10.20.0.240/28"), /^$/],
-    [ipvs(""), /without strictARP/],
+    [pool("10.20.0.20/32").replace("spec: {", "$& autoAssign: false,"), /^$/],
+    [ipvs(""), /error: .*without strictARP/],
     [ipvs("ipvs: { strictARP: true }"), /^$/],
     [`addons: [${url("traefik")}]`, /Traefik's service gets no address/],
     [`addons: [${url("metallb")}, ${url("traefik")}]`, /^$/],
@@ -205,7 +206,7 @@ Deno.test("validate warns about add-ons that do not fit the rest of the definiti
     ],
     [
       `addons: [${url("web", "values: { anonymous: no, list: [Off] }")}]`,
-      /the text "no", not false[^]*the text "Off"/,
+      /error: .*the text "no", and not false[^]*the text "Off"/,
     ],
     [`addons: [${url("web", 'values: { language: "no" }')}]`, /^$/],
     [`${mirror}\naddons: [${url("web")}]`, /Helm 3, which gets no security fixes.*\n.*helmVersion/],
@@ -213,7 +214,9 @@ Deno.test("validate warns about add-ons that do not fit the rest of the definiti
   for (const [keys, expected] of cases) {
     const { code, said } = await hakube(keys, texts);
     assert.match(said, expected, keys);
-    assert.equal(code, 0, said);
+    const isRefused = expected.source.startsWith("error");
+    assert.equal(code, isRefused ? 3 : 0, said);
+    if (isRefused) assert.equal((await hakube(keys, texts, "show")).code, 0, keys);
   }
 });
 
@@ -314,6 +317,10 @@ Deno.test("validate names what is wrong in a directory, a kustomization or a fil
     [kustomization("patches: [{ path: 'https://a.example/p' }]"), /error: .*remote/],
     [kustomization("resources: [../a.yaml]"), /error: .*outside of its directory/],
     [kustomization("resources: [b.yaml]"), /error: .*does not exist/],
+    [
+      { ...kustomization("patches: [{ path: p.yaml }]"), "app/p.yaml": "a: b\nsops: { mac: c }" },
+      /error: .*in the kustomization is encrypted with SOPS/,
+    ],
     [kustomization("helmCharts: [{ name: a }]"), /error: .*has Helm charts/],
     [kustomization("secretGenerator: [{ envs: [.env] }]"), /error: .*makes a Secret of ".env"/],
     [
@@ -324,12 +331,16 @@ Deno.test("validate names what is wrong in a directory, a kustomization or a fil
   for (const [texts, expected] of directories) {
     assert.match((await hakube(withDirectory, texts)).said, expected);
   }
-  const values = [["- a", /error: .*has no keys/], ["sops: { mac: a }", /error: .*SOPS/], [
-    "a: 1\n---\nb: 2",
-    /warning: .*several documents/,
-  ]] as const;
-  for (const [text, expected] of values) {
-    const { said } = await hakube("addons: [{ name: app, chart: ./app, values: [./v.yaml] }]", {
+  const values = [
+    ["- a", 4, /error: .*has no keys/],
+    ["sops: { mac: a }", 4, /error: .*SOPS/],
+    ["a: 1\n---\nb: 2", 3, /error: .*several documents/],
+    ["a: 1\n---\nb: 2", 4, /^$/],
+    ["---\na: 1\n---\n", 3, /^$/],
+  ] as const;
+  for (const [text, helm, expected] of values) {
+    const keys = `helmVersion: ${helm}\naddons: [{ name: app, chart: ./app, values: [./v.yaml] }]`;
+    const { said } = await hakube(keys, {
       "app/Chart.yaml": chart(),
       "v.yaml": text,
     });

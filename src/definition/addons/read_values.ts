@@ -12,6 +12,8 @@ export interface ValuesContent {
   readonly hint?: string | undefined;
   /** Helm may accept the file in spite of the problem. */
   readonly mayWork?: boolean;
+  /** Helm 4 merges them, but Helm 3 reads only the first one. */
+  readonly hasSeveralDocuments?: boolean;
 }
 
 /** Reads a file as `helm --values` does. */
@@ -20,15 +22,12 @@ export function readValues(text: string): ValuesContent {
   if (program !== undefined) return { problem: `is encrypted with ${program}`, hint: decryptHint };
   const { documents, problem, kind } = readYaml(text, { rules: "kubernetes" });
   if (documents === undefined) return { problem, mayWork: kind !== "invalid" };
-  const [values = {}, second] = documents;
-  if (!isObject(values)) {
+  if (!documents.every(isObject)) {
     return { problem: "has no keys", hint: 'write lines such as "replicas: 2"' };
   }
-  if (second === undefined) return { values: values as JsonObject };
   return {
-    problem: "has several documents, but Helm 3 reads only the first one",
-    hint: "make one file of each, and list them",
-    mayWork: true,
+    values: (documents as readonly JsonObject[]).reduce(mergeValues, {}),
+    hasSeveralDocuments: documents.length > 1,
   };
 }
 

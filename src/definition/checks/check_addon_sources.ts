@@ -16,7 +16,6 @@ import type { DefinitionDeps } from "../definition_deps.ts";
 import { errorAt, type FindingAt, warningAt } from "../finding.ts";
 import { type JsonPath, valueAt } from "../json_path.ts";
 import { checkAcrossAddons, type ReadAddon } from "./check_across_addons.ts";
-import { whenApplied } from "./when_applied.ts";
 import { findSecretProblem } from "../addons/secret_problem.ts";
 import { mergeValues, readValues } from "../addons/read_values.ts";
 
@@ -32,12 +31,7 @@ export function checkAddonSources(
       ? { objects: [], problems: checkChart(path, addon, definition, deps) }
       : checkManifest(path, addon, deps);
     const { values, problems: ofValues } = checkValues(["addons", index, "values"], addon);
-    findings.push(
-      ...checkSkipped(path, addon, definition, deps),
-      ...[...problems, ...ofValues].map((one) =>
-        one.severity === "error" ? whenApplied(one, deps) : one
-      ),
-    );
+    findings.push(...checkSkipped(path, addon, definition, deps), ...problems, ...ofValues);
     findings.push(...checkSecretFile(["addons", index, "secretFile"], addon, deps));
     return { addon: { ...addon, values }, path, objects };
   });
@@ -103,20 +97,13 @@ function checkKustomization(
 ): FindingAt[] {
   return [...files].flatMap(([name, bytes]) => {
     const text = decodeText(bytes);
-    const problems = resources.includes(name) ? checkResource(path, name, text) : [];
-    if (problems.length > 0) return problems;
     const program = encryptedWith(text);
-    if (program) {
-      return [
-        warningAt(
-          path,
-          "addon-file",
-          `${quote(name)} in the kustomization is encrypted with ${program}`,
-          decryptHint,
-        ),
-      ];
+    if (program === undefined) {
+      return resources.includes(name) ? checkResource(path, name, text) : [];
     }
-    return [];
+    // The cluster would get the encrypted text, for example as a password.
+    const message = `${quote(name)} in the kustomization is encrypted with ${program}`;
+    return [errorAt(path, "addon-file", message, decryptHint)];
   });
 }
 
@@ -248,7 +235,7 @@ function checkSecretFile(path: JsonPath, addon: Addon, deps: DefinitionDeps): Fi
   ];
 }
 
-/** kubectl applies both without a word. Two add-ons may share an object, because each one keeps its own fields. */
+/** kubectl would replace the first with the last without a word. Two add-ons may share an object, because each one keeps its own fields. */
 function checkRepeats({ addon, path, objects }: ReadAddon): FindingAt[] {
   const versions = Map.groupBy(objects, (object) => {
     const { name, namespace = addon.namespace } = object["metadata"] as Record<string, unknown>;
@@ -261,12 +248,5 @@ function checkRepeats({ addon, path, objects }: ReadAddon): FindingAt[] {
   const message = `add-on ${quote(addon.name)} has two different objects of the kind ${
     quote(first["kind"])
   } with the name ${name}`;
-  return [
-    warningAt(
-      path,
-      "addon-repeated-object",
-      message,
-      "remove or rename one; otherwise the last one replaces the first",
-    ),
-  ];
+  return [errorAt(path, "addon-repeated-object", message, "remove or rename one")];
 }

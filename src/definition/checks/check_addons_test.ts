@@ -49,7 +49,7 @@ Deno.test("local charts and manifests are checked", () => {
   assert.equal(manifest(`${map}---\n${map}`), "");
   assert.equal(
     manifest(`${map}---\n${map}data: { a: b }\n`),
-    "warning:addon-repeated-object /manifest",
+    "addon-repeated-object /manifest",
   );
   const chart = (path: string, ...bytes: number[]) =>
     rules({ name: "web", chart: "./web" }, {
