@@ -49,7 +49,7 @@ const disksWith = (...disks: ReturnType<typeof disk>[]) => [
 ];
 
 const withoutRestriction = {
-  ...{ packages: [], services: [], modules: [], files: [], mounts: [] },
+  ...{ packages: [], services: [], modules: [], files: [], secretFiles: [], mounts: [] },
   sysctl: { "kernel.apparmor_restrict_unprivileged_unconfined": 0 },
 };
 

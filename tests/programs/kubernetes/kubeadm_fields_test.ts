@@ -170,6 +170,7 @@ const written:
         apiServer: {
           extraArgs: [
             { name: "oidc-issuer-url", value: "https://id.example/realms/x" },
+            { name: "oidc-client-id", value: "kubernetes" },
             { name: "service-account-issuer", value: "https://a" },
             { name: "service-account-issuer", value: "https://b" },
           ],
