@@ -9,6 +9,8 @@ export interface Needs {
    * - `guarded`: the command shows, makes or checks their copies, so it refuses those with a secret
    */
   readonly inputs: "unused" | "current" | "guarded";
+  /** It prints these files, so those from outside the definition's directory need an approval. */
+  readonly showsCopies?: boolean;
   /** Whose default versions count: those of the assets as they are, or those of the next render. A login needs none. */
   readonly versions?: "rendered" | "next";
   /** How much of the assets has to be intact. Without it, the command also works without assets. */
@@ -59,6 +61,7 @@ export const needs = {
   },
   show: { inputs: "current", versions: "next", keys: "use", namesVersions: true },
   look: { inputs: "guarded", versions: "next", keys: "use" },
+  review: { inputs: "guarded", versions: "next", keys: "use", showsCopies: true },
   pack: { inputs: "guarded", versions: "next", keys: "use", writesPack: true, namesVersions: true },
   render: {
     inputs: "guarded",

@@ -14,7 +14,7 @@ import { clusterSpec } from "../spec/cluster_spec.ts";
 import type { ClusterSpec } from "../spec/spec.ts";
 import type { WorkspaceContext } from "./context.ts";
 import { findForgedScripts } from "./forged_scripts.ts";
-import { findOutsideFiles, findUnapproved } from "./inputs/approved_files.ts";
+import { assertShowsNoOutsideFile } from "./inputs/approved_files.ts";
 import { guardInputs } from "./inputs/guard_inputs.ts";
 import type { RenderTarget } from "./inputs/input_files.ts";
 import { oldSecretHider } from "./inputs/old_secrets.ts";
@@ -31,6 +31,7 @@ export interface WorkspaceOptions {
   readonly assetsDir: string;
   readonly allowTwoMasters?: boolean | undefined;
   readonly allowEdited?: boolean | undefined;
+  readonly allowOutsideFiles?: boolean | undefined;
   /** New secrets are for a new cluster, so the versions in the assets do not count. */
   readonly overwriteSecrets?: boolean | undefined;
   /** If the definition is read already. A pipe can be read only once. */
@@ -71,28 +72,18 @@ export async function openWorkspace(
   const workspace =
     await (needs.inputs === "unused" ? withFallback(options.assetsDir, open) : open());
   const guarded = needs.inputs === "guarded" ? await guardInputs(workspace, context) : undefined;
+  if (needs.showsCopies && !options.allowOutsideFiles) {
+    await assertShowsNoOutsideFile(workspace, context);
+  }
   const findings = [
     ...theirs === undefined
       ? []
       : [{ message: `${text.file} has a conflict from Git, so hakube uses its first side` }],
     ...workspace.findings,
     ...guarded?.warnings ?? [],
-    ...needs.inputs === "guarded" && !needs.writesAssets
-      ? await nameShownFiles(workspace, context)
-      : [],
   ];
   const hideOldSecrets = oldSecretHider(workspace.definition, guarded?.secrets ?? []);
   return Object.assign(workspace, { findings, hideOldSecrets });
-}
-
-/** A review asks no questions, but people pass its output on. */
-async function nameShownFiles(target: RenderTarget, context: WorkspaceContext): Promise<Finding[]> {
-  const copied = (await findOutsideFiles(target, context)).filter(({ inputs }) =>
-    inputs.some(({ copy }) => copy)
-  );
-  return (await findUnapproved(copied, target, context)).toAsk.map(({ line }) => ({
-    message: `the output can show ${line}, which is hidden, or not in the definition's directory`,
-  }));
 }
 
 async function openWith(

@@ -3,6 +3,7 @@ import * as z from "zod";
 import { LocalFiles } from "../../assets/local_files.ts";
 import { localPaths } from "../../assets/local_paths.ts";
 import { earlierApprovals } from "../../earlier/workspace/approvals.ts";
+import { UsageError } from "../../errors.ts";
 import { parseJson } from "../../formats/read_json.ts";
 import { findRepository } from "../../git/repository.ts";
 import { mayComeFromGit, WorkTrees } from "../../git/work_trees.ts";
@@ -10,7 +11,6 @@ import type { Files } from "../../ports.ts";
 import { assetPaths } from "../../spec/spec.ts";
 import { definitionDirectory, homeDirectory, type WorkspaceContext } from "../context.ts";
 import { type InputFile, isInScripts, realPathOf, type RenderTarget } from "./input_files.ts";
-import { areAssetsInGit } from "./private_originals.ts";
 
 /**
  * A file that a definition sends away although it is not part of it: outside its directory, or hidden, like
@@ -56,7 +56,7 @@ export async function findOutsideFiles(
 export interface Unapproved {
   /** They need the user's answer. */
   readonly toAsk: readonly OutsideFile[];
-  /** They worked with an earlier release, and give Git nothing new. So a warning is enough. */
+  /** Secret files that the assets from Git name already, so that `install` would send them without a render. */
   readonly toWarn: readonly OutsideFile[];
 }
 
@@ -87,39 +87,62 @@ export async function findUnapproved(
   target: RenderTarget,
   context: WorkspaceContext,
 ): Promise<Unapproved> {
-  const { ports: { files, prompter }, environment } = context;
+  const { files, prompter } = context.ports;
   const [toAsk, toWarn]: [OutsideFile[], OutsideFile[]] = [[], []];
   if (outside.length === 0) return { toAsk, toWarn };
   const approved = await readApprovals(files, target.assetsDir);
   const earlier = approved ? [] : await earlierApprovals(outside, target, context);
-  const trees = new WorkTrees(files, environment);
   const isFromGit = await mayComeFromGit(files, join(target.assetsDir, assetPaths.manifest));
   for (const file of outside.filter(({ entry }) => !approved?.includes(entry))) {
+    const { inputs } = file;
     if (earlier.includes(file) && !isFromGit) continue;
-    const isPublic = file.inputs.every(({ kind }) => kind === "certificates");
+    if (inputs.every(({ kind }) => kind === "certificates")) continue;
     const hasWorked = earlier.includes(file) ||
-      !prompter.interactive && file.inputs.every(({ wasUnguarded }) => wasUnguarded);
-    (isPublic || hasWorked && !await isNewToGit(file, target, trees, files) ? toWarn : toAsk).push(
-      file,
-    );
+      !prompter.interactive && inputs.every(({ wasUnguarded }) => wasUnguarded);
+    if (hasWorked && inputs.every(({ copy }) => copy === undefined)) toWarn.push(file);
+    else if (!hasWorked || !await isShared(file, target, context)) toAsk.push(file);
   }
   return { toAsk, toWarn };
 }
 
-/** Whether a render would show the readers of the repository something that they cannot read yet. */
-async function isNewToGit(
+/** Whether the readers of the repository or of the assets have this file anyway. */
+async function isShared(
   file: OutsideFile,
   { assetsDir, path }: RenderTarget,
-  trees: WorkTrees,
-  files: Files,
+  context: WorkspaceContext,
 ): Promise<boolean> {
-  if (!await areAssetsInGit(trees, assetsDir)) return false;
-  const [own, other] = [
-    await findRepository(files, definitionDirectory(path)),
-    await findRepository(files, dirname(file.real)),
-  ];
-  if (
-    own?.top === other?.top && ["tracked", "untracked"].includes(await trees.stateOf(file.real))
-  ) return false;
-  return !await isInScripts(file, assetsDir, files);
+  const { ports: { files }, environment } = context;
+  const trees = new WorkTrees(files, environment);
+  const own = await findRepository(files, definitionDirectory(path));
+  const isTracked = async ({ reference }: InputFile): Promise<boolean> => {
+    const real = await realPathOf(reference, { path }, context);
+    return await trees.stateOf(real) === "tracked" &&
+      (await findRepository(files, dirname(real)))?.top === own?.top;
+  };
+  for (const input of file.inputs) {
+    if (!await isTracked(input)) return await isInScripts(file, assetsDir, files);
+  }
+  return true;
+}
+
+/**
+ * A review asks no questions, but people pass its output on.
+ * @throws UsageError if that could show one of these files, which nobody has approved
+ */
+export async function assertShowsNoOutsideFile(
+  target: RenderTarget,
+  context: WorkspaceContext,
+): Promise<void> {
+  const copied = (await findOutsideFiles(target, context)).filter(({ inputs }) =>
+    inputs.some(({ copy }) => copy)
+  );
+  const lines: string[] = [];
+  for (const file of (await findUnapproved(copied, target, context)).toAsk) {
+    if (!await isShared(file, target, context)) lines.push(file.line);
+  }
+  if (lines.length === 0) return;
+  throw new UsageError(
+    "the output would show files that are hidden, or not in the definition's directory",
+    [...lines, "if these files are not private, add --allow-outside-files"],
+  );
 }

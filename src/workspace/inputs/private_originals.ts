@@ -123,7 +123,7 @@ async function ownRules(
 }
 
 /** Whether Git would take the scripts. */
-export async function areAssetsInGit(trees: WorkTrees, assetsDir: string): Promise<boolean> {
+async function areAssetsInGit(trees: WorkTrees, assetsDir: string): Promise<boolean> {
   return !["outside", "ignored"].includes(
     await trees.stateOf(join(assetsDir, assetPaths.manifest)),
   );

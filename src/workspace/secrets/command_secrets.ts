@@ -1,15 +1,18 @@
-/** This folder reads and decrypts the user's secrets, and warns if Git would take one. */
+/** This folder reads and decrypts the user's secrets, and keeps them out of Git. */
 
 import { join, relative } from "node:path";
 import { publicMode } from "../../assets/asset_inventory.ts";
-import { identityHint, sealedPaths } from "../../assets/sealed/sealed_paths.ts";
+import { identityHint, isSealed, sealedPaths } from "../../assets/sealed/sealed_paths.ts";
 import type { Sealer } from "../../assets/sealed/sealer.ts";
 import type { Side } from "../../assets/sealed/secrets_version.ts";
 import { AssetsError, HakubeError } from "../../errors.ts";
 import { asFinding, type Finding } from "../../finding.ts";
 import { findRepository, ifReadable } from "../../git/repository.ts";
+import { WorkTrees } from "../../git/work_trees.ts";
 import type { Files } from "../../ports.ts";
+import { quoteForShell } from "../../quote_for_shell.ts";
 import { assetPaths } from "../../spec/spec.ts";
+import { linesIf, listNames } from "../../text.ts";
 import { isPipe, type WorkspaceContext } from "../context.ts";
 import { explainForeignFiles } from "../foreign_files.ts";
 import { changesKeys, type Needs, needs } from "../needs.ts";
@@ -43,8 +46,8 @@ export interface SealedSecrets {
 }
 
 /**
- * What happens to secrets around every command: it unseals them before, seals each change, and warns afterwards about
- * those that Git would take. Most of its code is loaded only for a cluster with recipients.
+ * What happens to secrets around every command: it unseals them before, seals each change, and hides them from Git
+ * afterwards. Most of its code is loaded only for a cluster with recipients.
  */
 export class CommandSecrets implements SealedSecrets {
   /** The command must use these files, because they notice each secret that it reads or writes. */
@@ -57,8 +60,11 @@ export class CommandSecrets implements SealedSecrets {
   /** The paths of the plain secrets that the command has touched. */
   readonly #secrets = new Set<string>();
   #hasWrittenKey = false;
+  /** The keys are still at the old place of the assets, so these are no new clone. */
+  #hasMoved = false;
   #flags: SecretsFlags = {};
   #sealer: Sealer | undefined;
+  #trees: WorkTrees | undefined;
 
   constructor(
     private readonly context: WorkspaceContext,
@@ -67,8 +73,8 @@ export class CommandSecrets implements SealedSecrets {
     this.#disk = watchedFiles(context.ports.files, {
       secrets: this.#secrets,
       sealer: () => this.#sealer,
-      onKeyWritten: (path) =>
-        this.#hasWrittenKey ||= !relative(this.#directory, path).startsWith(".."),
+      beforePrivateWrite: (path, isSecret) => this.#assertNotTracked(path, isSecret),
+      onKeyWritten: (path) => this.#hasWrittenKey ||= this.#isInAssets(path),
       readOnce: (path, maxBytes) => {
         const read = () =>
           path === "-" ? context.readInput(maxBytes) : context.ports.files.read(path, maxBytes);
@@ -103,12 +109,27 @@ export class CommandSecrets implements SealedSecrets {
     return this.#flags.assetsDir ?? "assets";
   }
 
+  #isInAssets(path: string): boolean {
+    return !relative(this.#directory, path).startsWith("..");
+  }
+
+  /** No rule hides a tracked file, so the next commit would take the new secret. A restore still gets its keys. */
+  async #assertNotTracked(path: string, isSecret: boolean): Promise<void> {
+    const isKey = isSealed(relative(this.#directory, path)) && this.#isInAssets(path);
+    if (isKey ? !this.isStrict : !isSecret) return;
+    const trees = this.#trees ??= new WorkTrees(this.context.ports.files);
+    if (await trees.stateOf(path) !== "tracked" || await trees.isFiltered(path)) return;
+    throw new AssetsError(`Git tracks ${path}, so hakube writes no secret into it`, [
+      `remove it from Git, and run this command again: git rm --cached ${quoteForShell(path)}`,
+    ]);
+  }
+
   /** Runs before the command. @throws AssetsError if it is strict */
   async open(needed: Needs, flags: SecretsFlags): Promise<void> {
     [this.needs, this.#flags] = [needed, flags];
     if (this.#onlyReads && flags.assetsDir !== undefined) this.#held.protect(flags.assetsDir);
     if (needed.keys === "unused") return;
-    await this.#warnAboutMove();
+    await this.#checkMove();
     try {
       if (await this.#exists(this.file)) await this.#unseal(needed.keys === "fetch");
       else if (needed.keys !== "fetch") await this.#assertNotDeleted();
@@ -133,12 +154,16 @@ export class CommandSecrets implements SealedSecrets {
     return explainForeignFiles(error, this.#directory, this.context.ports.files);
   }
 
-  async #warnAboutMove(): Promise<void> {
+  async #checkMove(): Promise<void> {
     const has = (path: string): Promise<boolean> => this.#exists(join(this.#directory, path));
     if (await has(assetPaths.kubernetesCAKey) || !await has(assetPaths.manifest)) return;
     const { findLeftFiles } = await import("./left_files.ts");
-    const warnings = await findLeftFiles(this.context.ports.files, this.#directory);
-    for (const warning of warnings) this.warn(warning);
+    const { keys, exposed } = await findLeftFiles(this.context.ports.files, this.#directory);
+    for (const path of exposed) this.#secrets.add(path);
+    if (keys === undefined) return;
+    if (this.isStrict) throw keys;
+    this.#hasMoved = true;
+    this.warn(asFinding(keys));
   }
 
   /** A reviewer has a clone that was never decrypted, and no identity. Such a person misses nothing. */
@@ -195,7 +220,8 @@ export class CommandSecrets implements SealedSecrets {
   async #isOwnNewClone(): Promise<boolean> {
     const { files } = this.context.ports;
     const has = (path: string): Promise<boolean> => this.#exists(join(this.#directory, path));
-    if (this.identityFile === undefined || await has(assetPaths.kubernetesCAKey)) return false;
+    if (this.identityFile === undefined || this.#hasMoved) return false;
+    if (await has(assetPaths.kubernetesCAKey)) return false;
     if (await has(sealedPaths.seen) || await has(sealedPaths.seenBefore)) return false;
     if (!await files.belongsToUser(this.#directory)) return false;
     try {
@@ -233,9 +259,15 @@ export class CommandSecrets implements SealedSecrets {
     if (this.#secrets.size === 0) return [];
     await this.#protectKeys();
     const sealed = this.#sealer?.hasSealed ? this.file : undefined;
-    await this.#warnAboutGit(directory, sealed);
-    if (sealed === undefined || this.#flags.json || this.#flags.quiet) return [];
-    return [`${sealed} has changed. Commit and push ${this.#directory}, so that your team has it.`];
+    const hidden = await this.#hideFromGit(directory, sealed);
+    if (this.#flags.json || this.#flags.quiet) return [];
+    return linesIf(
+      [hidden.length > 0, `hid ${listNames(hidden, 4)} from Git, in .git/info/exclude`],
+      [
+        sealed !== undefined,
+        `${sealed} has changed. Commit and push ${this.#directory}, so that your team has it.`,
+      ],
+    );
   }
 
   /** A command that has written no key changes the assets for this only in Git, and only if it may write them. */
@@ -253,9 +285,16 @@ export class CommandSecrets implements SealedSecrets {
     await ifReadable(protectKeys(files, this.#directory));
   }
 
-  /** Warns about plain secrets that Git would take, and keeps the others ignored. @param sealed the encrypted file, if it has changed */
-  async #warnAboutGit(directory: string, sealed: string | undefined): Promise<void> {
-    const { gitWarnings } = await import("./git_warnings.ts");
+  /**
+   * Makes Git ignore the plain secrets, and warns about those that it would still take.
+   * @param sealed the encrypted file, if it has changed
+   * @returns those that Git did not ignore before
+   */
+  async #hideFromGit(directory: string, sealed: string | undefined): Promise<string[]> {
+    const [{ gitWarnings }, { keepIgnored }] = await Promise.all([
+      import("./git_warnings.ts"),
+      import("./keep_ignored.ts"),
+    ]);
     // An identity opens everything, so it counts even if this command has not read it.
     const paths = [...this.#secrets, join(directory, "age.key")];
     if (this.identityFile !== undefined && !isPipe(this.identityFile)) {
@@ -263,13 +302,11 @@ export class CommandSecrets implements SealedSecrets {
     }
     // One file can be there in two spellings.
     const distinct = new Map(paths.map((path) => [relative(".", path), path]));
+    const hidden = this.#flags.dryRun
+      ? []
+      : await keepIgnored([...distinct.keys()], this.context, (path) => this.#isInAssets(path));
     const warnings = await gitWarnings([...distinct.values()], sealed, this.context);
     for (const warning of warnings) this.warn(warning);
-    if (this.#flags.dryRun) return;
-    const { keepIgnored } = await import("./keep_ignored.ts");
-    const others = [...distinct.keys()].filter((path) =>
-      relative(this.#directory, path).startsWith("..")
-    );
-    await ifReadable(keepIgnored(this.context.ports.files, others));
+    return hidden;
   }
 }

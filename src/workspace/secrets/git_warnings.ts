@@ -8,7 +8,7 @@ import { listNames } from "../../text.ts";
 import type { WorkspaceContext } from "../context.ts";
 
 /**
- * Finds the secrets that Git would take, and an encrypted file that it would leave out.
+ * Finds the secrets that Git would take although hakube has tried to hide them, and an encrypted file that it would leave out.
  * @param secrets paths of files that may be gone by now
  * @param sealed the path of the encrypted file, if it has changed
  */
@@ -66,7 +66,7 @@ async function groupByState(
     const file = kind === "symlink" ? await files.realPath(path).catch(() => undefined) : path;
     if (kind === undefined || file === undefined) continue;
     const state = await trees.stateOf(file);
-    if (state === "ignored" || state === "outside" || await isPublic(file, files)) continue;
+    if (state === "ignored" || state === "outside" || await isPublicKey(file, files)) continue;
     paths[state].push(file);
   }
   return paths;
@@ -76,7 +76,7 @@ async function groupByState(
 const maxPublicSize = 2 ** 16;
 
 /** An SSH key can be named by its public half, in a file with any name. */
-async function isPublic(path: string, files: Files): Promise<boolean> {
+export async function isPublicKey(path: string, files: Files): Promise<boolean> {
   const info = await ifReadable(files.stat(path));
   if (info?.kind !== "file" || info.size > maxPublicSize) return false;
   return hasOnlyPublicKeys(new TextDecoder().decode(await ifReadable(files.read(path))));

@@ -3,7 +3,7 @@ import { splitCertificates } from "../../assets/pki/certificate_details.ts";
 import { findCertificate } from "../../assets/pki/x509_certificates.ts";
 import { LocalSecrets } from "../../assets/sealed/local_secrets.ts";
 import { sealedPaths } from "../../assets/sealed/sealed_paths.ts";
-import type { Finding } from "../../finding.ts";
+import { AssetsError } from "../../errors.ts";
 import { parseIgnoreRules } from "../../git/ignore_rules.ts";
 import { findRepository, ifReadable, readGitText } from "../../git/repository.ts";
 import { WorkTrees } from "../../git/work_trees.ts";
@@ -15,41 +15,40 @@ import { secretPatterns } from "./git_ignore.ts";
 /** The search must stay quick in a large repository. */
 const maxDirectories = 2000;
 
+/** What a move has left at the old place of a cluster. */
+export interface LeftFiles {
+  /** Says that the keys of these assets are there. */
+  readonly keys: AssetsError | undefined;
+  /** The secrets that Git no longer ignores. */
+  readonly exposed: readonly string[];
+}
+
 /**
  * A commit that moves a cluster leaves the ignored files behind: the keys, what this computer knows about their history,
  * and the user's other secrets.
  * @param directory has assets without keys
- * @returns warnings if the work tree has such files
  */
-export async function findLeftFiles(files: Files, directory: string): Promise<Finding[]> {
+export async function findLeftFiles(files: Files, directory: string): Promise<LeftFiles> {
   const has = async (...names: string[]) => Boolean(await ifReadable(files.stat(join(...names))));
   const top = (await findRepository(files, directory))?.top;
-  const warnings: Finding[] = [];
+  let keys: AssetsError | undefined;
+  const exposed: string[] = [];
   for (const place of top === undefined ? [] : await directoriesBelow(files, top)) {
     if (!await has(place, assetPaths.kubernetesCAKey) || await has(place, assetPaths.manifest)) {
       continue;
     }
-    if (await areKeysOf(files, place, directory)) warnings.push(leftKeysWarning(place, directory));
-    const exposed = await findExposed(files, dirname(place), dirname(directory));
-    if (exposed.length === 0) continue;
-    warnings.push({
-      message: `Git does not ignore these secrets at the old place of a cluster: ${
-        exposed.join(", ")
-      }`,
-      hint: "move each file to the new place or delete it, before you run git add",
-    });
+    if (await areKeysOf(files, place, directory)) keys ??= leftKeysError(place, directory);
+    exposed.push(...await findExposed(files, dirname(place), dirname(directory)));
   }
-  return warnings;
+  return { keys, exposed };
 }
 
-function leftKeysWarning(place: string, directory: string): Finding {
+/** Without them, the assets would count as a new clone, which takes any keys and recipients that Git has. */
+function leftKeysError(place: string, directory: string): AssetsError {
   const [from, to] = [relative(".", place), directory].map(quoteForShell);
-  return {
-    message:
-      `${from} has keys, but no assets; if a commit has moved those, hakube cannot check the keys and recipients in ${to} against the ones that you had`,
-    hint:
-      `in that case, push nothing before you have run this, and rendered again: cp -R -p ${from}/. ${to}`,
-  };
+  return new AssetsError(`the assets have moved to ${to}, but your keys are still in ${from}`, [
+    `copy them, so that hakube can check the keys and recipients from Git against yours: cp -R -p ${from}/. ${to}`,
+  ]);
 }
 
 /** A repository can have several clusters. If a colleague has replaced the CA, only the ID of the cluster still fits. */

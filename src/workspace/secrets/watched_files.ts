@@ -5,6 +5,8 @@ import type { Files } from "../../ports.ts";
 export interface FileWatcher {
   /** Gets the paths of the plain secrets that were read or written. */
   readonly secrets: Set<string>;
+  /** Can refuse to write a file that only its owner may read. */
+  readonly beforePrivateWrite: (path: string, isSecret: boolean) => Promise<void>;
   readonly onKeyWritten: (path: string) => void;
   /** Returns the content of a file that may be readable only once; undefined for other paths. */
   readonly readOnce: (
@@ -20,14 +22,16 @@ const decoder = new TextDecoder();
 /** Tells a watcher about the secrets that a command reads and writes. */
 export function watchedFiles(
   files: Files,
-  { secrets, sealer, readOnce, onKeyWritten }: FileWatcher,
+  { secrets, sealer, readOnce, beforePrivateWrite, onKeyWritten }: FileWatcher,
 ): Files {
   const changing = async <Result>(
     path: string,
-    change: Promise<Result>,
+    change: () => Promise<Result>,
     isSecret: boolean,
+    mode?: number,
   ): Promise<Result> => {
-    const result = await change;
+    if (mode === 0o600) await beforePrivateWrite(path, isSecret);
+    const result = await change();
     if (isSecret && result !== false) {
       secrets.add(path);
       onKeyWritten(path);
@@ -43,15 +47,15 @@ export function watchedFiles(
     },
     noteSecret: (path) => void secrets.add(path),
     writeAtomically: (path, bytes, mode) =>
-      changing(path, files.writeAtomically(path, bytes, mode), hasKey(bytes, mode)),
+      changing(path, () => files.writeAtomically(path, bytes, mode), hasKey(bytes, mode), mode),
     rewrite: (path, bytes, mode) =>
-      changing(path, files.rewrite(path, bytes, mode), hasKey(bytes, mode)),
+      changing(path, () => files.rewrite(path, bytes, mode), hasKey(bytes, mode), mode),
     createNew: (path, bytes, mode) =>
-      changing(path, files.createNew(path, bytes, mode), hasKey(bytes, mode)),
+      changing(path, () => files.createNew(path, bytes, mode), hasKey(bytes, mode), mode),
     // The large files that only their owner may read are snapshots.
     writeChunks: (path, chunks, options) =>
-      changing(path, files.writeChunks(path, chunks, options), options.mode === 0o600),
-    remove: (path) => changing(path, files.remove(path), false),
+      changing(path, () => files.writeChunks(path, chunks, options), options.mode === 0o600),
+    remove: (path) => changing(path, () => files.remove(path), false),
     tryLock: (path, options) => (sealer() ?? files).tryLock(path, options),
     belongsToUser: (path) => files.belongsToUser(path),
     readChunks: (path, buffer) => files.readChunks(path, buffer),

@@ -78,15 +78,40 @@ teamTest(
   },
 );
 
-teamTest("a move of the directory exposes no secret without a word", async (first, second) => {
+teamTest("a move of the directory exposes no secret", async (first, second) => {
   await first.hakube("kubeconfig --output ./admin.kubeconfig");
   await first.write("s3.login", "user:password\n");
   await second.shell(`mkdir prod; git mv cluster.json assets .gitignore prod; ${push}`);
   assert.doesNotMatch(await first.shell("git pull -q; git add -An"), /kubeconfig/);
   assert.match(
     await first.hakube("diff -f ./prod/cluster.json"),
-    /old place of a cluster: \S*s3.login\n/,
+    /hid \S*s3.login from Git/,
   );
+  assert.doesNotMatch(await first.shell("git add -An"), /s3.login/);
+  assert.match(await first.hakube("render -f ./prod/cluster.json", exitCodes.assets), /cp -R -p/);
+  await first.shell("cp -R -p assets/. prod/assets");
+  await first.hakube("render -f ./prod/cluster.json");
+});
+
+teamTest("a file that Git ignores does not reach Git through the assets", async (first) => {
+  await first.shell(
+    "mkdir shop; echo '{ apiVersion: v2, name: shop, version: 1.0.0 }' >shop/Chart.yaml",
+  );
+  await first.write("shop.secret.yaml", "license: MARKER\n");
+  const define = (key: string) =>
+    first.define({ addons: [{ name: "shop", chart: "./shop", [key]: "./shop.secret.yaml" }] });
+  await define("values");
+  assert.match(
+    await first.hakube("render", exitCodes.definition),
+    /Git ignores[^]*secretFile[^]*git add --force/,
+  );
+  await define("secretFile");
+  await first.hakube("render");
+  await first.shell("git add -A; ! git grep --cached MARKER");
+  // The other hint heals too.
+  await define("values");
+  await first.shell("git add --force shop.secret.yaml");
+  await first.hakube("render");
 });
 
 teamTest("no hint, merge or import joins the keys of two clusters", async (first, second) => {
@@ -265,7 +290,10 @@ teamTest(
       await first.hakube("render", exitCodes.usage),
       /a plain copy goes into the assets/,
     );
-    assert.match(await first.hakube("diff"), /the output can show .*notes/);
+    for (const command of ["diff", "inspect"]) {
+      assert.match(await first.hakube(command, exitCodes.usage), /the output would show[^]*notes/);
+    }
+    await first.hakube("diff --allow-outside-files");
     await first.shell(`rm assets/${localPaths.approvals}`);
     await first.hakube("render", exitCodes.usage);
     await first.write(`assets/${localPaths.approvals}`, JSON.stringify(outsideFiles));

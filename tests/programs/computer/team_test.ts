@@ -230,25 +230,39 @@ teamTest("the login of a pack's mirrors is shared, and can be replaced", async (
   assert.equal((await first.sealed()).get(mirrorAssets.caKey), key);
 });
 
-teamTest("commands warn about secrets that Git would take", async (first) => {
+teamTest("commands keep their secrets out of Git", async (first) => {
   const mirror = (credentialsFile: string) => ({
     mirrors: { etcdReleases: { url: "https://mirror.example", credentialsFile } },
   });
   await first.shell("rm .gitignore");
   await first.write("login", "user:a-long-password\n");
   await first.define(mirror("./login"));
+  assert.match(await first.hakube("render"), /hid \S*login from Git/);
+  assert.doesNotMatch(await first.shell("git add -An"), /login/);
+  await first.write(".gitignore", "!login\n");
   assert.match(await first.hakube("render --quiet"), /does not ignore the secrets in login\n/);
   await first.shell(`age -r ${firstPair.recipient} -o login.age login; rm login`);
   await first.define(mirror("./login.age"));
   assert.equal(await first.hakube("render --quiet"), "");
 
-  const kubeconfig = () => first.hakube("kubeconfig --output ./kubeconfig --force --quiet");
+  const kubeconfig = (code = 0) =>
+    first.hakube("kubeconfig --output ./kubeconfig --force --quiet", code);
   await first.shell("age-keygen -o age.key");
-  assert.match(await kubeconfig(), /does not ignore the secrets in age\.key.*kubeconfig\n/);
-  await first.shell("rm age.key; echo kubeconfig >.gitignore");
   assert.equal(await kubeconfig(), "");
-  await first.shell("git add -f kubeconfig");
-  assert.match(await kubeconfig(), /Git tracks the secrets in kubeconfig\n/);
+  assert.doesNotMatch(await first.shell("git add -An"), /age\.key|kubeconfig/);
+  await first.shell("rm age.key; git add -f kubeconfig");
+  assert.match(
+    await kubeconfig(exitCodes.assets),
+    /Git tracks \S*kubeconfig, so hakube writes no secret/,
+  );
+  await first.shell("git diff --exit-code kubeconfig; git add -f assets/pki/kubernetes/sa.key");
+  assert.match(await first.hakube("render --quiet"), /Git tracks the secrets in \S*sa\.key\n/);
+  assert.match(
+    await first.hakube("render --overwrite-secrets", exitCodes.assets),
+    /Git tracks \S*sa\.key/,
+  );
+  await first.shell("git rm -qf --cached assets/pki/kubernetes/sa.key");
+  await first.hakube("render --overwrite-secrets");
   await first.shell("git rm -rq --cached assets; echo assets >.gitignore");
   await first.define(workers(1));
   assert.match(await first.hakube("render --quiet"), /Git ignores assets\/secrets\.age/);

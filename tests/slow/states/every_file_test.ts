@@ -62,7 +62,7 @@ for (const { path, use: { kind }, definition, name } of sampleFileKeys()) {
       Object.fromEntries(outside),
       withValue(definition, path, `../home/${valueAt(definition, path)}`),
     );
-    assert.match(moved.stderr, /hidden, or not in/);
+    if (kind !== "certificates") assert.match(moved.stderr, /hidden, or not in/);
     assert.equal(moved.code, kind === "certificates" ? 0 : exitCodes.usage);
     const named = await render(
       {},
@@ -79,7 +79,9 @@ for (const { path, use: { kind }, definition, name } of sampleFileKeys()) {
         readOrDecrypt(`/site/${name}`, "key", maxConfigSize, context),
         /is larger than/,
       );
-      return assert.match((await render({})).stderr, /Git does not ignore the secrets/);
+      return assert.ok(
+        (await render({})).files.text("/site/.git/info/exclude").includes(`/${name}\n`),
+      );
     }
     assert.match(large.stderr, /larger than/);
     const pasted = await render({ [name]: `${text}# KEY` });

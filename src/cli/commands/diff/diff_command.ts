@@ -8,7 +8,7 @@ import { example } from "../../output/help_configuration.ts";
 
 /** `hakube diff DEFINITION [NODE...]` */
 export function addDiffCommand(program: Program, context: CommandContext): void {
-  withLoginOptions(clusterCommand(program, "diff", needs.look))
+  withLoginOptions(clusterCommand(program, "diff", needs.review))
     .summary("show what render would change")
     .description(
       "Show what render would change, without writing anything.\n\n" +
@@ -24,6 +24,7 @@ export function addDiffCommand(program: Program, context: CommandContext): void 
         .choices(["assets", "nodes"] as const).default("assets" as const),
     )
     .option("--exit-code", "exit with code 9 if there are differences")
+    .option("--allow-outside-files", "show files that are not in the definition's directory")
     .addHelpText("after", example("hakube diff", "hakube diff --against nodes --exit-code"))
     .action(async (path, nodes, _options, command) => {
       const { runDiff } = await import("./run_diff.ts");

@@ -7,7 +7,7 @@ import { example } from "../../../cli/output/help_configuration.ts";
 
 /** `hakube inspect DEFINITION [NODE...]` */
 export function addInspectCommand(program: Program, context: CommandContext): void {
-  clusterCommand(program, "inspect", { ...needs.look, namesVersions: true })
+  clusterCommand(program, "inspect", { ...needs.review, namesVersions: true })
     .summary("show what install will do on each node, step by step")
     .description(
       "Show what install will do on each node, step by step. You can use it before or after " +
@@ -18,6 +18,7 @@ export function addInspectCommand(program: Program, context: CommandContext): vo
     .argument("[nodes...]", "names of nodes; default: all")
     .option("--summary", "show only what changes on a machine, on one screen")
     .option("--html <file>", "write an HTML page instead of text")
+    .option("--allow-outside-files", "show files that are not in the definition's directory")
     .addHelpText("after", example("hakube inspect --summary", "hakube inspect --html cluster.html"))
     .action(async (path, nodes, _options, command) => {
       const { runInspect } = await import("./run_inspect.ts");

@@ -40,6 +40,7 @@ async function changeMachines(addMetric: AddMetric): Promise<void> {
   ) => addMetric(name, await measureSeconds(() => work(admin, definition)));
   await assertRecipesWork(admin);
   await step("repaired", breakAndRepair);
+  await step("secret file sent and replaced", sendSecretFile);
   await step("harmful kernel setting undone", tryHarmfulSetting);
   await step("harmful hook undone", tryHarmfulHook);
   await step("entries removed", removeEntries);
@@ -140,6 +141,23 @@ async function breakAndRepair(admin: Administrator): Promise<void> {
   await admin.succeed("apply", "--yes");
   await assertHasSettings();
   assert.match((await admin.hakube("apply", "--dry-run")).stderr, /already matches/);
+}
+
+async function sendSecretFile(admin: Administrator, definition: Definition): Promise<void> {
+  const [first, ...others] = definition.workers;
+  const host = { files: { "/etc/app/key": { secretFile: "./app.key" } } };
+  for (const secret of ["MARKER-first", "MARKER-second"]) {
+    await Deno.writeTextFile(`${admin.directory}/app.key`, secret, { mode: 0o600 });
+    await expectSuccess(
+      applyDefinition(admin, { ...definition, workers: [{ ...first, host }, ...others] }),
+    );
+    await onEach(
+      ["w0"],
+      `[ "$(stat --format=%a /etc/app/key) $(cat /etc/app/key)" = '600 ${secret}' ]`,
+    );
+  }
+  await expectSuccess(applyDefinition(admin, definition));
+  await onEach(names, "[ ! -e /etc/app/key ] && ! grep -r MARKER- /var/lib/hakube /var/log/hakube");
 }
 
 /** Applies a definition that fails on w0, and asserts that no other node has started. */
