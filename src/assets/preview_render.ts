@@ -79,13 +79,8 @@ export async function previewRender(
       .replaceAll(/ssh-ed25519 [\w+/]+/g, (key) => newKeys.has(key) ? newKeyPlaceholder : key);
   const inventory = assetInventory(spec, sharedPaths(spec, renderer));
   const assetFiles = new Map(inventory.map((file) => [file.path, file]));
-  const deleted = report.pruned.map((
-    path,
-  ) => ({ path, change: "deleted", reason: "deleted" } as const));
   const isSame = isOnlyConverted(state.manifest, await readManifest(overlay, directory));
-  const sorted = [...report.written, ...deleted]
-    .filter(({ path }) => !isSame || path !== assetPaths.manifest)
-    .sort((one, other) => one.path < other.path ? -1 : 1);
+  const sorted = changedFiles(report).filter(({ path }) => !isSame || path !== assetPaths.manifest);
   return {
     report,
     onlyScripts,
@@ -110,6 +105,14 @@ export async function previewRender(
       };
     }),
   };
+}
+
+/** The files that were written or deleted, sorted by path. */
+function changedFiles(
+  { written, pruned }: RenderReport,
+): Pick<PreviewedFile, "path" | "change" | "reason">[] {
+  const deleted = pruned.map((path) => ({ path, change: "deleted", reason: "deleted" } as const));
+  return [...written, ...deleted].sort((one, other) => one.path < other.path ? -1 : 1);
 }
 
 /** Decodes the texts only while they are used, because the scripts of thousands of nodes may change. */

@@ -359,4 +359,7 @@ Deno.test("a cluster with copies of secrets keeps its rescues, and loses the cop
     assert.doesNotMatch(stdout + stderr, /MARKER/, line);
   }
   assert.deepEqual(copies(), []);
+  const { stdout } = await cluster.hakube("diff", "--against", "nodes", "--verbose");
+  assert.match(stdout, /^-\(not shown/m);
+  assert.doesNotMatch(stdout, /MARKER/);
 });

@@ -1,5 +1,5 @@
 import type { HideOldSecrets } from "../../assets/preview_render.ts";
-import { allNodes, type ClusterDefinition } from "../../definition/cluster_definition.ts";
+import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { SecretMask, secretsInFile } from "../../runs/secret_mask.ts";
 import { documentsWithSecret, mayHaveSecret, passwordValues } from "./secret_patterns.ts";
 
@@ -14,9 +14,6 @@ export function oldSecretHider(
   definition: ClusterDefinition,
   secrets: readonly string[],
 ): HideOldSecrets {
-  const secretPaths = new Set(
-    allNodes(definition).flatMap(({ host }) => host?.secretFiles ?? []).map(({ path }) => path),
-  );
   const secretLines = new Set(secrets.flatMap(trimmedLines));
   let mask: SecretMask | undefined;
   return (path, before, after) => {
@@ -24,10 +21,10 @@ export function oldSecretHider(
     const known = mask ??= new SecretMask(secrets, secrets.flatMap(secretsInFile));
     const kept = new Set(trimmedLines(after));
     const suspect = new Set([
-      ...before.match(/PRIVATE KEY-----[^]*?(?:-----END|$)/g) ?? [],
+      ...before.match(/-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----[^]*?(?:-----END|$)/g) ?? [],
       ...path.includes("/cluster/addons/")
         ? suspectsInAddon(path, before, after, definition)
-        : hereDocumentsFor(secretPaths, before),
+        : droppedCopies(before, kept),
     ].flatMap(trimmedLines));
     const passwords = /\/values(?:-\d+)?\.yaml$/.test(path) ? passwordValues(before) : [];
     return before.replaceAll(/^.+$/gm, (whole) => {
@@ -44,11 +41,17 @@ function trimmedLines(text: string): string[] {
   return text.split("\n").map((line) => line.trim());
 }
 
-/** The old content of the files that are secret now. The user may have replaced the secret at the same time. */
-function hereDocumentsFor(paths: ReadonlySet<string>, script: string): string[] {
-  if (paths.size === 0) return [];
-  return [...script.matchAll(/ '?(\/[^\s']+)'? \d+ <<'(\w+)'\n([^]*?)^\2$/gm)]
-    .flatMap(([, path = "", , text = ""]) => paths.has(path) ? [text] : []);
+/**
+ * The text of each hook and file that a boot script no longer has. It may be gone because it was secret, and the user
+ * may have replaced that secret at the same time.
+ * @param kept the lines of the new script, which name the user's files in comments
+ */
+function droppedCopies(script: string, kept: ReadonlySet<string>): string[] {
+  const copy =
+    /^ *(# .+)\n(?:\w+\(\) \(\n)? *(?:run_hook|with_file .*) <<'(\w+)'\n([^]*?)(?:^\2$|(?![^]))/gm;
+  return [...script.matchAll(copy)].flatMap(([, comment = "", , text = ""]) =>
+    kept.has(comment) ? [] : [text]
+  );
 }
 
 /** The Secrets of a manifest, and the values that may have moved into `secretFile`. */

@@ -94,9 +94,11 @@ async function privacyRules(
     }
     for (const file of [real, named]) {
       if (!await trees.mayIgnore(file)) continue;
+      const isRelative = file === named && !/^[/~]/.test(reference);
+      const shown = isRelative ? join(definitionDirectory(path), reference) : file;
       return {
         how: "Git ignores",
-        wayOut: `run: git add --force ${quoteForShell(relative(".", file))}`,
+        wayOut: `run: git add --force ${quoteForShell(shown)}`,
       };
     }
     return undefined;

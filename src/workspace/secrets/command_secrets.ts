@@ -304,9 +304,9 @@ export class CommandSecrets implements SealedSecrets {
     const distinct = new Map(paths.map((path) => [relative(".", path), path]));
     const hidden = this.#flags.dryRun
       ? []
-      : await keepIgnored([...distinct.keys()], this.context, (path) => this.#isInAssets(path));
+      : await keepIgnored([...distinct.values()], this.context, (path) => this.#isInAssets(path));
     const warnings = await gitWarnings([...distinct.values()], sealed, this.context);
     for (const warning of warnings) this.warn(warning);
-    return hidden;
+    return hidden.map((path) => relative(".", path));
   }
 }

@@ -37,6 +37,16 @@ function withRecipient(added: string) {
   );
 }
 
+function withHook(postinstall: string): ReturnType<typeof site> {
+  return site(async (files) => {
+    await files.makeDirectory("/site/.git", 0o755);
+    files.edit("/site/.gitignore", "*.key\n");
+    files.edit(`/site/${postinstall.slice(2)}`, "echo from-the-hook\n");
+    const definition = JSON.parse(files.text(definitionPath));
+    files.edit(definitionPath, JSON.stringify({ ...definition, hooks: { postinstall } }));
+  });
+}
+
 async function replaceKey(files: ProgramFiles, letter: string): Promise<void> {
   files.edit("/site/assets/pki/kubernetes/encryption.key", `key2 ${btoa(letter.repeat(32))}\n`);
   await runInProcess(render, { files });
@@ -91,6 +101,8 @@ export const teamErrors: readonly Provocation[] = [
   byCommand("secrets from an older commit", withIdentity, older),
   byCommand("two people have changed keys", withIdentity, diverged),
   byCommand("two people have changed the same key", [...withIdentity, "--merge-secrets"], diverged),
+  byCommand("a hook that Git ignores", render, withHook("./hook.key")),
+  byCommand("a diff with a hidden hook", ["diff", definitionPath], withHook("./.hook")),
   byCall(
     "git pull during a command",
     async () => await sealSecrets("/site/assets", undefined, offlinePorts((await damaged()).files)),

@@ -69,6 +69,18 @@ const besides: Record<string, object> = {
   "podNetwork.sha256": {
     podNetwork: { provider: "flannel", version: "0.99.0", sha256: "2".repeat(64) },
   },
+  "oidc-ca-file": {
+    kubeadm: {
+      clusterConfiguration: {
+        apiServer: {
+          extraArgs: [
+            { name: "oidc-issuer-url", value: "https://login.example" },
+            { name: "oidc-client-id", value: "kubernetes" },
+          ],
+        },
+      },
+    },
+  },
   "replaceKubeProxy": { podNetwork: { provider: "cilium" } },
   "etcdVersion": {
     mirrors: { etcdReleases: { url: "https://files.example", sha256: { amd64: "1".repeat(64) } } },
