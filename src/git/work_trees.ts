@@ -1,4 +1,4 @@
-/** This folder reads the files of Git, because hakube may run no program except `ssh`. It never changes them. */
+/** This folder reads the files of Git, so that hakube works without that program. Only `commits.ts` runs it. */
 
 import { basename, dirname, join } from "node:path";
 import type { Files } from "../ports.ts";

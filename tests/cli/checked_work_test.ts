@@ -126,6 +126,6 @@ Deno.test("after the hint for a lost worker, no command waits for it", async () 
     assert.match(stderr, /if it is lost: hakube reset \S+ w0$/m, line);
   }
   await expect(cluster, "reset w0 --yes", 0);
-  await expect(cluster, "apply --dry-run", 5, /w0 has left the cluster/);
+  await expect(cluster, "apply --dry-run", 0, /"w0" was removed from the cluster/);
   for (const line of lines) await expect(cluster, `${line} --dry-run`, 0);
 });

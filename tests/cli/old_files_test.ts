@@ -157,7 +157,9 @@ Deno.test("a renewal from an old copy does not replace the lifetime that a colle
     kubeadm: { clusterConfiguration: { certificateValidityPeriod: "43800h" } },
   });
   await cluster.succeed("apply", "--yes");
-  await restore();
+  // The copy has got the new certificates, but not the definition.
+  await restore(/\.local|manifest\.json$|site\/cluster\.json$/);
+  await cluster.succeed("render");
   const renew = ["certs", "renew", "--force", "--dry-run"];
   assert.match((await cluster.fail(4, ...renew)).stderr, /me@\S+ has changed kubeadm/);
   await cluster.succeed(...renew, "--allow-old-files");

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { ClusterStatus } from "../../src/cluster/cluster_status.ts";
 import { SimulatedCluster } from "../support/fakes/simulated_cluster.ts";
 import { validHostKey } from "../support/fakes/valid_definition.ts";
+import { changingCommands, prepareCommand } from "../support/in_process/changing_commands.ts";
 
 /** A removed node stays out until someone names it. */
 
@@ -27,7 +28,7 @@ function recorded(cluster: SimulatedCluster): string[] | undefined {
   return JSON.parse(cluster.files.text(recordPath) ?? "").removedNodes;
 }
 
-function restore(cluster: SimulatedCluster) {
+function imitateRestore(cluster: SimulatedCluster): void {
   // The snapshot has no ban.
   cluster.afterRun = (phase) => void (phase === "restore_data" && cluster.removed.clear());
   cluster.output = (bundle) =>
@@ -35,6 +36,10 @@ function restore(cluster: SimulatedCluster) {
       ? ""
       : ["etcdClusterId", "etcdRevision"]
         .map((name) => `\x1e${JSON.stringify({ event: "fact", name, value: "1" })}\n`).join("");
+}
+
+function restore(cluster: SimulatedCluster) {
+  imitateRestore(cluster);
   const { clusterName } = cluster.plan.definition;
   return cluster.succeed("etcd", "restore", "/site/old.db", "--confirm", clusterName, "--yes");
 }
@@ -54,6 +59,46 @@ Deno.test("no routine command logs in to a removed worker, and install brings it
   assert.deepEqual(cluster.runs.slice(0, 2), ["m0 allow_return", "w1 node"]);
   assert.equal(recorded(cluster), undefined);
   await cluster.succeed("status");
+});
+
+Deno.test("no command that changes machines runs anything on a removed node, except reset", async (t) => {
+  // `adopt` has no cluster yet, and `cancel` starts nothing.
+  for (
+    const command of changingCommands.filter(({ line }) => !/^(reset|adopt|cancel)/.test(line))
+  ) {
+    await t.step(command.line, async () => {
+      const { cluster, run } = await prepareCommand(command);
+      cluster.nodes.delete("w0");
+      cluster.removed.add("w0");
+      const confirm = command.question.startsWith("Type") ? ["--confirm", "lab"] : [];
+      const { code, stderr } = await run(["--yes", ...confirm]);
+      assert.notEqual(code, 5, stderr);
+      assert.ok(cluster.runs.length > 0, stderr);
+      assert.ok(!cluster.logins.includes("w0"), stderr);
+    });
+  }
+});
+
+Deno.test("a backup and the preflight checks leave out a removed master", async () => {
+  const { cluster } = await withRemoved("m0");
+  await cluster.succeed("etcd", "snapshot", "/site/new.db");
+  assert.deepEqual(cluster.logins.toSorted(), ["m1", "m2"]);
+  await cluster.hakube("preflight");
+  assert.deepEqual([...new Set(cluster.logins)].toSorted(), ["m1", "m2", "w0", "w1"]);
+});
+
+Deno.test("a rollback with its snapshot removes a node again that has left since the upgrade", async () => {
+  const cluster = await SimulatedCluster.install(undefined, { workers });
+  cluster.ownState = (name) => ({ facts: name.startsWith("m") ? { etcdClusterId: "1" } : {} });
+  await cluster.edit({ kubernetesVersion: "1.37.0" });
+  await cluster.succeed("upgrade", "--yes");
+  await cluster.succeed("reset", "w1", "--no-clean", "--force", "--yes");
+  await cluster.edit({ kubernetesVersion: "1.36.0" });
+  cluster.clock.advance({ seconds: 60 });
+  imitateRestore(cluster);
+  await cluster.succeed("rollback", "--confirm", "lab", "--yes");
+  assert.ok(cluster.runs.includes("m0 restore_data") && !cluster.logins.includes("w1"));
+  assert.deepEqual([...cluster.removed], ["w1"]);
 });
 
 Deno.test("status names no command that lets a removed node in, and its advice heals", async () => {
@@ -112,9 +157,9 @@ Deno.test("an old cluster.json does not remove a node that a colleague has broug
   assert.ok(cluster.runs.includes("m2 restore_data") && !cluster.runs.includes("m0 forget"));
 });
 
-Deno.test("apply adds a node again after reset --allow-return, and after its own interrupted replacement", async () => {
+Deno.test("apply adds a node again after reset --rejoin, and after its own interrupted replacement", async () => {
   const cluster = await SimulatedCluster.install(undefined, { workers });
-  await cluster.succeed("reset", "w1", "--allow-return", "--yes");
+  await cluster.succeed("reset", "w1", "--rejoin", "--yes");
   await cluster.succeed("apply", "--yes");
   assert.ok(cluster.runs.includes("w1 node"));
 

@@ -33,7 +33,7 @@ export function addResetCommand(program: Program, context: CommandContext): void
       "only remove the nodes from the cluster: do not clean their machines, and do not log in " +
         "to workers; use it for a machine that an intruder controls",
     )
-    .option("--allow-return", "let the next apply add the nodes again, to repair them")
+    .option("--rejoin", "let the next apply add the nodes again, to repair them")
     .addOption(oldFilesOption())
     .option("--other-cluster", "also clean nodes that belong to another cluster")
     .option("--purge-packages", "also uninstall Kubernetes, containerd and etcd")
@@ -45,7 +45,7 @@ export function addResetCommand(program: Program, context: CommandContext): void
 
 interface ResetOptions {
   readonly all?: true | undefined;
-  readonly allowReturn?: true | undefined;
+  readonly rejoin?: true | undefined;
   /** Whether to log in to the nodes and clean them. */
   readonly clean: boolean;
   readonly confirm?: string | undefined;
@@ -74,7 +74,7 @@ async function chooseReset(names: readonly string[], options: ResetOptions): Pro
     ...common,
     names,
     cleans,
-    allowsReturn: options.allowReturn ?? false,
+    allowsReturn: options.rejoin ?? false,
     drainSeconds,
     force,
   });

@@ -1,5 +1,6 @@
 import type { LoadedCluster, WorkContext } from "../../cluster/live_cluster.ts";
 import { assertClusterExists } from "../../cluster/no_cluster.ts";
+import { RemovedNodes } from "../../cluster/removed_nodes.ts";
 import { findNodesOfOtherClusters } from "../../cluster/preconditions.ts";
 import type { AssetsError } from "../../errors.ts";
 import { type ConnectedNode, type ConnectedNodes, connectNodes } from "../../runs/connect_nodes.ts";
@@ -29,7 +30,8 @@ export async function connectMasters(
   const { masters } = cluster.spec.definition;
   await using resources = new AsyncDisposableStack();
   const access = resources.use(await reachNodes(cluster.spec, masters, options, context));
-  const { nodes, failures } = resources.use(await connectNodes(masters, access));
+  const connect = new RemovedNodes(cluster.assets.clusterRecord).guard(access.connect);
+  const { nodes, failures } = resources.use(await connectNodes(masters, { ...access, connect }));
   const doubt = assertClusterExists(cluster.spec.definition, cluster.assets.clusterRecord, nodes);
   if (doubt !== undefined) warn(context.terminal, doubt);
   await findNodesOfOtherClusters(nodes, cluster);

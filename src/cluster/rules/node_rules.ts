@@ -160,7 +160,7 @@ function findOtherAddresses(
     const steps = role === "master"
       ? "its machine has got a new address, or your files may be old"
       : "your files may be old; if its machine has got a new address, it has to join again: " +
-        `hakube reset --allow-return DEFINITION ${node}, then hakube apply DEFINITION`;
+        `hakube reset --rejoin DEFINITION ${node}, then hakube apply DEFINITION`;
     return findingIf(found.length > 0 && !found.includes(privateIP), {
       node,
       message: `has the address ${found[0]} in the cluster, but ${privateIP} in the definition; ` +

@@ -7,6 +7,7 @@ import { NewSecrets } from "../../assets/new_secrets.ts";
 import { CAAssets } from "../../assets/rotate_cas.ts";
 import { SshKeyAssets } from "../../assets/rotate_ssh_keys.ts";
 import type { LiveCluster } from "../../cluster/live_cluster.ts";
+import { isRemoved } from "../../cluster/removed_nodes.ts";
 import type { Work } from "../../cluster/rules/rule.ts";
 import type { Stage } from "../../operations/plan.ts";
 import { newSnapshotPath, saveSnapshot } from "../../snapshots/take_snapshot.ts";
@@ -93,10 +94,11 @@ function removalStage(cluster: LiveCluster, work: Work): Stage {
  * Whoever finds the lost assets could log in with their keys. Nobody else can use these, so they go at once. A node that
  * fails does not stop the recovery, and is left for the next run.
  */
-async function sshKeyStages({ spec, assets, ports }: LiveCluster): Promise<Stage[]> {
+async function sshKeyStages({ spec, assets, ports, runs }: LiveCluster): Promise<Stage[]> {
   const keys = new SshKeyAssets(spec, assets.directory, ports);
   const nodes: string[] = [];
   for (const { nodeName, privateKey } of await keys.started()) {
+    if (isRemoved(runs.failures, nodeName)) continue;
     // Any other new key belongs to `hakube rotate ssh-keys`, which still needs the old one.
     const current = await assets.readLine(sshKeyPath(spec.definition, nodeName));
     if (current === privateKey.trimEnd()) nodes.push(nodeName);

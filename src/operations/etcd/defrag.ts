@@ -45,7 +45,7 @@ export function defrag(): Operation {
 }
 
 async function planNow(cluster: LiveCluster): Promise<DefragPlan> {
-  const [failure] = cluster.runs.failures.values();
+  const [failure] = cluster.runs.failures.values().filter(({ failure }) => failure !== "removed");
   if (failure !== undefined) throw failure;
   const seen = await observe(cluster, { etcd });
   return planDefrag(cluster.spec.definition.masters, required(seen.etcd));

@@ -1,6 +1,7 @@
 import { dirname } from "node:path";
 import * as z from "zod";
 import { type LiveCluster, refreshGreetings } from "../../cluster/live_cluster.ts";
+import { withoutGone } from "../../cluster/lost_workers.ts";
 import { observe } from "../../cluster/observe.ts";
 import { assertClusterInstalled } from "../../cluster/preconditions.ts";
 import { computeQuorum, quorumHints, quorumProblem } from "../../cluster/quorum.ts";
@@ -134,7 +135,8 @@ function assertQuorumLost(members: readonly EtcdMember[]): void {
 }
 
 function recoveryPlan(cluster: LiveCluster, recovery: Recovery): Plan {
-  const { clusterName, masters, workers } = cluster.spec.definition;
+  const { clusterName, masters } = cluster.spec.definition;
+  const workers = withoutGone(cluster, cluster.spec.definition.workers);
   const { survivor, inputs, claims, snapshot } = recovery;
   const data = { revisions: claims.revisions, snapshot, backupDirectory: backupDirectory(inputs) };
   const document = recoveryFields(cluster, survivor.node.nodeName, data);

@@ -162,7 +162,7 @@ function assertEtcdNotMoved(
     }, but its address in the definition is ${peerUrl(first)}`,
     [
       hadQuorum
-        ? `remove it and install it again: hakube reset --allow-return DEFINITION ${names}, then hakube apply`
+        ? `remove it and install it again: hakube reset --rejoin DEFINITION ${names}, then hakube apply`
         : "this cluster was never completed; start over: " +
           `hakube reset --all --confirm ${definition.clusterName} DEFINITION, then hakube install`,
     ],

@@ -43,7 +43,7 @@ export function resetStep(diagnosis: Diagnosis, stray: StrayNode, option = ""): 
   const { name, reason } = stray;
   const isDefined = namesOf(allNodes(diagnosis.background.spec.definition)).includes(name);
   const purpose = isDefined ? ", so that apply can add it again" : "";
-  const command = `hakube reset ${isDefined ? "--allow-return " : ""}${option}DEFINITION ${
+  const command = `hakube reset ${isDefined ? "--rejoin " : ""}${option}DEFINITION ${
     quoteForShell(name)
   }`;
   return byCommand(stray, `remove ${name}${purpose}; ${reason}`, afterRender(diagnosis, command));

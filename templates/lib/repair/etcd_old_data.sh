@@ -25,6 +25,6 @@ reset_hint() {
   if [ "$(decision quorumSeen)" = no ]; then
     echo "the cluster was never completed, so run hakube reset --all --confirm $cluster_name, then install it again"
   else
-    echo "run hakube reset --allow-return $node_name, then hakube apply"
+    echo "run hakube reset --rejoin $node_name, then hakube apply"
   fi
 }

@@ -12,7 +12,7 @@ wait_for_quorum() {
   fi
   # Old or damaged data is the usual cause, for example after the machine has returned to a snapshot of its disk.
   if [ $code = "$keeps_exiting" ] && other_members_have_quorum; then
-    die "the other masters have quorum, and all data. To replace this member, run hakube reset --allow-return $node_name, then hakube apply"
+    die "the other masters have quorum, and all data. To replace this member, run hakube reset --rejoin $node_name, then hakube apply"
   fi
   return $code
 }

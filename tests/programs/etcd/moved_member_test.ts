@@ -20,7 +20,7 @@ Deno.test("start_etcd refuses etcd data from another address, says how to reset 
   assert.match(
     stderr,
     new RegExp(
-      `member at https://192.0.2.250:2380, .*hakube reset --allow-return ${nodeName}, then hakube apply`,
+      `member at https://192.0.2.250:2380, .*hakube reset --rejoin ${nodeName}, then hakube apply`,
     ),
   );
   assert.match((await master.node.shell("cat /etc/etcd/etcd.env")).stdout, /192\.0\.2\.250/);
@@ -58,7 +58,7 @@ Deno.test("assert_known_member fails only if the others report that they do not 
       const { code, stderr } = await master.call("assert_known_member");
       assert.equal(code === 0, passes, stderr);
       if (!passes) {
-        assert.match(stderr, /have no member at .*: run hakube reset --allow-return master0/);
+        assert.match(stderr, /have no member at .*: run hakube reset --rejoin master0/);
       }
     });
   }

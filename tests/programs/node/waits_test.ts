@@ -215,7 +215,7 @@ Deno.test("a master whose etcd keeps exiting is told to be reset only if the oth
     assert.equal(stdout, "69 30\n", stderr);
     assert.match(stderr, /^panic: the reason$/m);
     assert.equal(
-      stderr.includes(`hakube reset --allow-return ${master.spec.node.nodeName},`),
+      stderr.includes(`hakube reset --rejoin ${master.spec.node.nodeName},`),
       others,
     );
   }

@@ -83,7 +83,7 @@ Deno.test("a master with an old disk", async (test) => {
       assert.equal(code, 1);
       assert.match(
         stderr,
-        /last error:\npanic: tocommit.*\n.* run hakube reset --allow-return m2, then/,
+        /last error:\npanic: tocommit.*\n.* run hakube reset --rejoin m2, then/,
       );
     });
     assert.ok(seconds < 45);

@@ -114,7 +114,7 @@ class Member extends Clone {
     await this.render(" --prune");
   }
 
-  /** Applies this copy, and checks that it undoes no change of another person without a word. */
+  /** Applies this copy, and checks that it undoes no change of another person that its branch has never had. */
   async apply(): Promise<string> {
     const { cluster, authors } = this.world;
     const { workers, host } = await this.definition();
@@ -131,7 +131,12 @@ class Member extends Clone {
       if (!isUndone) continue;
       authors.delete(name);
       if (author === this.directory) continue;
-      assert.match(stderr, new RegExp(`warning: \\S+ has changed .*\\b(${name}|more), `));
+      assert.notEqual(name, "w1", "a removed node is back");
+      assert.notEqual(
+        await this.shell(`git log -m --full-history --format=%h -S'"${name}"'`),
+        "",
+        name,
+      );
     }
     for (const name of packages) authors.set(name, authors.get(name) ?? this.directory);
     return stderr;
@@ -281,7 +286,16 @@ const actions: Record<string, (member: Member, step: number) => Promise<unknown>
   async "run the job"(member) {
     await member.shell("rm -rf ../job; git clone -q ../origin ../job");
     const job = new Member(join(member.directory, "../job"), member.world);
-    assert.doesNotMatch(await job.apply(), /--allow-old-files/);
+    const unpushed = await Promise.all(
+      ["first", "second"].map((name) =>
+        member.shell(
+          `cd ../${name}; git fetch -q origin; git status --porcelain; git rev-list --all --reflog --not origin/main`,
+        )
+      ),
+    );
+    // Only a change that nobody has pushed may stop a job.
+    const output = await job.apply();
+    if (unpushed.join("") === "") assert.doesNotMatch(output, /--allow-old-files/);
     await job.check();
     await job.save("git push -q; git clean -qfdx");
   },

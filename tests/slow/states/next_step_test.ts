@@ -29,11 +29,11 @@ Deno.test("status names the cause first, and a refusal ends with the same step",
   const expected = {
     "a master has an old disk": [
       /^problem: m2: its service etcd keeps exiting with \[panic: tocommit\(1827\)/,
-      /^next: remove m2, so that apply can add it again; .*: hakube reset --allow-return \S+ m2$/,
+      /^next: remove m2, so that apply can add it again; .*: hakube reset --rejoin \S+ m2$/,
     ],
     "a master has a new address": [
       /^problem: m2: has the address 10.88.0.12 in the cluster, but 10.88.0.42 in the definition/,
-      /: hakube render \S+ && hakube reset --allow-return \S+ m2$/,
+      /: hakube render \S+ && hakube reset --rejoin \S+ m2$/,
     ],
     "kubeadm upgrade has run by hand on a master": [
       /^problem: m0: has Kubernetes 1.36.3 in kube-apiserver, kube-controller-manager, kube-scheduler, the package kubeadm, but/,

@@ -366,7 +366,7 @@ const workerStates: readonly DamagedState[] = [
     curedBy: /forget w0/,
     rules: ["node-address", "pod-network-not-ready"],
     words:
-      /w0: has the address 10.88.0.99 in the cluster, but 10.88.0.20 in .* hakube reset --allow-return \S+ w0, then/,
+      /w0: has the address 10.88.0.99 in the cluster, but 10.88.0.20 in .* hakube reset --rejoin \S+ w0, then/,
     answers: [
       inNode("w0", "10.88.0.20", "10.88.0.99"),
       ["network_pods", /1\/1(?=[^\]]*"w0")/, "0/1"],

@@ -13,7 +13,7 @@ export async function testTemplates(suffix = ""): Promise<Templates> {
   return { ...templates, texts: new Map([...templates.texts, ["node", text]]) };
 }
 
-const allowReturn = `allow_return_steps() {
+const rejoin = `allow_return_steps() {
   step nodes 60 nodes_are_allowed allow_nodes
 }
 nodes_are_allowed() { [ -e /run/allowed ]; }
@@ -22,6 +22,6 @@ allow_nodes() { decision nodes >/run/allowed; }
 
 /** Also replaces the script that runs before removed nodes join again. */
 export function withoutKubernetes(templates: Templates): Templates {
-  const library = new Map([...templates.library, ["operations/allow_return.sh", allowReturn]]);
+  const library = new Map([...templates.library, ["operations/allow_return.sh", rejoin]]);
   return { ...templates, library };
 }

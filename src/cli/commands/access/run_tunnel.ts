@@ -1,4 +1,5 @@
 import { builtInPrograms } from "../../../assets/scripts/library.ts";
+import { RemovedNodes } from "../../../cluster/removed_nodes.ts";
 import { Tunnel, type TunnelObserver } from "../../../cluster/tunnel/tunnel.ts";
 import { PreconditionError } from "../../../errors.ts";
 import { asFinding } from "../../../finding.ts";
@@ -26,7 +27,7 @@ export async function runTunnel(
   using resources = new DisposableStack();
   resources.defer(() => ended.abort());
   const access = {
-    connect: reached.connect,
+    connect: new RemovedNodes(reached.assets?.clusterRecord).guard(reached.connect),
     program: await builtInPrograms(files).program("state"),
     clock,
     stop: ended.signal,

@@ -1,3 +1,4 @@
+import { RemovedNodes } from "../../../cluster/removed_nodes.ts";
 import { selectNodes } from "../../../cluster/select_nodes.ts";
 import { exitCodes } from "../../../errors.ts";
 import { checkContents } from "../../../pack/upload/check_contents.ts";
@@ -31,10 +32,13 @@ export async function runPreflightCommand(
   const ignored = parseIgnoredChecks(options.ignorePreflight);
   const { spec } = await openFiles(path, options, context);
   const { definition } = spec;
-  const nodes = selectNodes(spec, names);
+  const chosen = selectNodes(spec, names);
   const credentials = await readCredentials(definition, path, context);
   const pack = await checkLocalPack(spec, path, options, context);
-  await using access = await reachNodes(spec, nodes, options, context);
+  await using access = await reachNodes(spec, chosen, options, context);
+  // Nodes get the logins for the mirrors.
+  const removed = new RemovedNodes(access.assets?.clusterRecord, names);
+  const nodes = chosen.filter(({ nodeName }) => removed.refusal(nodeName) === undefined);
   await using connections = new AsyncDisposableStack();
   const report = await runPreflight({
     ...await preflightInputs(definition, access.assets, context.ports),

@@ -69,7 +69,7 @@ async function addDisks(admin: Administrator): Promise<void> {
   await admin.define(withMounts("workers", labDisk(volumes), labDisk("/var/lib/containerd")));
   await admin.succeed("render");
   await until(90, "the API", () => admin.findNodeProblem(2));
-  await admin.succeed("reset", "w0", "--allow-return", "--yes");
+  await admin.succeed("reset", "w0", "--rejoin", "--yes");
   await admin.succeed("apply", "--yes");
   await onEach(
     ["w0"],

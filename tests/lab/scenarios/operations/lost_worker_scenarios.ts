@@ -41,7 +41,7 @@ async function loseWorker(admin: Administrator): Promise<void> {
   for (const line of ["upgrade", ...lines]) await expectSuccess(hakube(line));
   assert.match(
     (await hakube("apply --dry-run")).stderr,
-    /w1 has left the cluster.*delete it from the definition/,
+    /"w1" was removed from the cluster.*\n.*delete w1 from the definition/,
   );
   await admin.redefine({ workers: [valueAt(admin.definition, ["workers", 0])] });
   await expectSuccess(hakube("apply --render"));

@@ -77,7 +77,7 @@ async function returnWithOldDisk(admin: Administrator, addMetric: AddMetric): Pr
   assert.match(stdout, /^problem: m2: its service etcd keeps exiting with \[panic: tocommit/);
   await assertApplyEndsLike(admin, stdout);
   await heal(admin, addMetric, [
-    "hakube reset --allow-return cluster.yaml m2",
+    "hakube reset --rejoin cluster.yaml m2",
     "hakube apply cluster.yaml",
   ]);
 }
@@ -98,7 +98,7 @@ async function moveMaster(admin: Administrator, addMetric: AddMetric): Promise<v
   assert.match(stdout, /^problem: m2: has the address \S+ in the cluster, but \S+\.42 in/);
   await assertApplyEndsLike(admin, stdout);
   await heal(admin, addMetric, [
-    "hakube reset --allow-return cluster.yaml m2",
+    "hakube reset --rejoin cluster.yaml m2",
     "hakube apply cluster.yaml",
   ]);
 }

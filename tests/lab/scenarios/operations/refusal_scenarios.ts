@@ -119,7 +119,7 @@ async function withNewAddress(admin: Administrator): Promise<void> {
   const steps = /w0: has the address .* hakube reset.* w0, then hakube apply/;
   await assertRefuses(admin, "apply --accept-new-host-keys", 7, steps);
   assert.match((await admin.hakube("status")).stdout, steps);
-  await admin.succeed("reset", "w0", "--allow-return", "--yes");
+  await admin.succeed("reset", "w0", "--rejoin", "--yes");
   await admin.succeed("apply", "--yes");
   // It starts pods on all nodes, and lets them reach each other.
   await admin.succeed("verify");
