@@ -366,7 +366,7 @@ teamTest(
   },
 );
 
-teamTest("a chain of CAs gets a warning that --quiet does not hide", async (first) => {
+teamTest("a chain of CAs is refused", async (first) => {
   await first.shell("cat assets/pki/etcd/ca.pem >>assets/pki/kubernetes/ca.crt");
-  assert.match(await first.hakube("render --quiet"), /has 2 certificates, so anyone/);
+  assert.match(await first.hakube("render --quiet", 4), /has 2 certificates, so anyone/);
 });
