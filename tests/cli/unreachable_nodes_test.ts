@@ -9,6 +9,7 @@ import { runInProcess } from "../support/fakes/cli_context.ts";
 import { FakeTerminal } from "../support/fakes/fake_terminal.ts";
 import { sealedSnapshot } from "../support/samples/sealed_snapshot.ts";
 import { validHostKey } from "../support/fakes/valid_definition.ts";
+import { withYes } from "../support/with_yes.ts";
 
 /** Returns the full names of all commands that log in to nodes. */
 function commandsWithLogin(parent: CommandUnknownOpts, name = ""): string[] {
@@ -78,7 +79,7 @@ Deno.test("every command exits with 5 if the nodes are unreachable", async (t) =
     await t.step(command, async () => {
       const path = command === "addons images" ? withAddon : definitionPath;
       const args = [...command.split(" "), path, ...others[command] ?? []];
-      const { code, stderr } = await runInProcess(args, { files, ssh });
+      const { code, stderr } = await runInProcess(withYes(args), { files, ssh });
       assert.equal(code, otherCodes[command] ?? 5, stderr);
       assert.match(stderr, /connection refused/);
     });
