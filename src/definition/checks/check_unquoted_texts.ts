@@ -26,7 +26,10 @@ export function checkUnquotedTexts(
     if (meant === undefined || typedAt(path)?.text === undefined) return [];
     const message = `${pathLabel(path)} would be the text ${quote(value)}, and not ${meant}`;
     const hint = `write ${meant}, or ${quote(value)} in quotes`;
-    return [whenApplied(errorAt(path, "unquoted-text", message, hint), deps)];
+    const finding = typeof meant === "boolean"
+      ? errorAt(path, "old-boolean", message, hint)
+      : errorAt(path, "old-number", message, hint);
+    return [whenApplied(finding, deps)];
   };
   const { addons = [], podNetwork } = draft;
   return [
