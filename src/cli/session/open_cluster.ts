@@ -53,6 +53,7 @@ export async function openCluster(
 ): Promise<LiveCluster> {
   const { path, operation, options, view, interrupts } = login;
   const { definition } = loaded.spec;
+  const { ports, ports: { prompter } } = context;
   const userSecrets = await secretsFor(operation, definition, path, context);
   // It is closed last, because it has the connections to jump hosts.
   const access = login.resources.use(
@@ -61,12 +62,8 @@ export async function openCluster(
       logins: login.logins,
     }),
   );
-  const { runs, removedNodes } = await logIn(
-    { ...loaded, nodes, userSecrets },
-    access,
-    login,
-    context,
-  );
+  const cluster = { ...loaded, nodes, userSecrets };
+  const { runs, removedNodes } = await logIn(cluster, access, login, context);
   const allowed = operation.allowsOtherCluster ? namesOf(nodes) : [];
   const others = await findNodesOfOtherClusters(runs.nodes, loaded, allowed);
   const own = new Map([...runs.nodes].filter(([name]) => !others.has(name)));
@@ -78,7 +75,7 @@ export async function openCluster(
     userSecrets,
     masters: definition.masters.flatMap(({ nodeName }) => own.get(nodeName) ?? []),
     nodesOfOtherClusters: others,
-    ports: context.ports,
+    ports,
     packFile: packFile(definition, path, context),
     snapshotDirectory: context.directories().snapshots,
     startedBy: context.startedBy(),
@@ -87,9 +84,7 @@ export async function openCluster(
     stop: interrupts.stop,
     show: (event) => view.show(event),
     say: (line, details) => view.say(line, details),
-    confirm: context.ports.prompter.interactive
-      ? view.around(context.ports.prompter).confirm
-      : undefined,
+    confirm: prompter.interactive ? view.around(prompter).confirm : undefined,
     async connect(more) {
       await runs.connect(await access.add(more));
       view.pause();

@@ -24,8 +24,10 @@ node_is_gone() {
   if node_exists "$(decision leaving)"; then die "the node $(decision leaving) still exists"; fi
 }
 
-delete_node() {
-  kubectl_admin delete node "$(decision leaving)" --ignore-not-found --timeout=60s
-  kubectl_admin delete pods --all-namespaces --field-selector="spec.nodeName=$(decision leaving)" \
+delete_node() { delete_node_and_pods "$(decision leaving)"; }
+
+delete_node_and_pods() { # NODE
+  kubectl_admin delete node "$1" --ignore-not-found --timeout=60s
+  kubectl_admin delete pods --all-namespaces --field-selector="spec.nodeName=$1" \
     --force --grace-period=0 --wait=false --ignore-not-found
 }

@@ -43,7 +43,15 @@ Deno.test("a worker's certificate is good for its own name, until the worker is 
   // This also works for a cluster that has no policy yet, and a second time.
   for (const _ of [1, 2]) assertDone(await api.call("forget", "refuse_node w0"));
   assertDone(await api.call("forget", "refuse_node w1"));
-  assertDone(await api.call("master", "kubectl_admin delete node w0"));
+  // A restore brings back pods, whose Secrets their node may read.
+  await api.call("master", "kubectl_admin create serviceaccount default");
+  for (const node of ["w0", "w1"]) {
+    const pod = `on-${node} --image=pause --overrides='{"spec":{"nodeName":"${node}"}}'`;
+    assertDone(await api.call("master", `kubectl_admin run ${pod}`));
+  }
+  assertDone(await api.call("forget", "delete_node_and_pods w0"));
+  const pods = await api.call("master", "kubectl_admin get pods --output=name");
+  assert.equal(pods.stdout.trim(), "pod/on-w1");
   assertRefused(await api.intrude("register w0"), /was removed from the cluster/);
   assertRefused(await api.intrude("request_certificate w0"), /was removed from the cluster/);
   const facts = await api.call(
