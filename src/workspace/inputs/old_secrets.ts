@@ -1,7 +1,12 @@
 import type { HideOldSecrets } from "../../assets/preview_render.ts";
 import type { ClusterDefinition } from "../../definition/cluster_definition.ts";
 import { SecretMask, secretsInFile } from "../../runs/secret_mask.ts";
-import { documentsWithSecret, mayHaveSecret, passwordValues } from "./secret_patterns.ts";
+import {
+  documentsWithSecret,
+  mayHaveSecret,
+  passwordValues,
+  passwordVariables,
+} from "./secret_patterns.ts";
 
 const replacement = "(not shown, because it may be secret)";
 
@@ -26,7 +31,7 @@ export function oldSecretHider(
         ? suspectsInAddon(path, before, after, definition)
         : droppedCopies(before, kept),
     ].flatMap(trimmedLines));
-    const passwords = /\/values(?:-\d+)?\.yaml$/.test(path) ? passwordValues(before) : [];
+    const passwords = passwordsInAddon(path, before);
     return before.replaceAll(/^.+$/gm, (whole) => {
       const line = whole.trim();
       if (line === "" || kept.has(line)) return whole;
@@ -35,6 +40,11 @@ export function oldSecretHider(
       return isSecret ? replacement : whole;
     });
   };
+}
+
+function passwordsInAddon(path: string, text: string): string[] {
+  if (/\/values(?:-\d+)?\.yaml$/.test(path)) return passwordValues(text);
+  return path.includes("/cluster/addons/") ? passwordVariables(text).map(({ value }) => value) : [];
 }
 
 function trimmedLines(text: string): string[] {

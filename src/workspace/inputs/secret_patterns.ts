@@ -8,27 +8,30 @@ import type { Copy } from "./copies.ts";
 
 /** Recognizes secrets by how they look. No message has a part of a secret. */
 
-/** With the value "true", this annotation says that a Secret has only settings that anybody may read. */
+/** With the value "true", this annotation says that an object has only settings that anybody may read. */
 export const publicAnnotation = "hakube.internal/not-secret";
 
 /** A secret in a copy. */
 export interface FoundSecret {
   /** For the end of a sentence: `a private key`. */
   readonly what: string;
-  /** It is a Secret of Kubernetes. */
+  /** It is in an object of Kubernetes, which an annotation can declare harmless. */
   readonly isObject?: boolean;
 }
 
 /** Finds the first secret in a copy. Published charts have sample keys and default passwords, which are no secrets. */
 export function findSecret({ use, text, isPacked }: Copy): FoundSecret | undefined {
   if (isPacked) return undefined;
-  const object = use === "manifest" ? findSecretObject(text) : undefined;
+  const object = use === "manifest"
+    ? findSecretObject(text) ?? findPasswordVariable(text)
+    : undefined;
   if (object !== undefined) return { what: object, isObject: true };
   const isOfAddon = use === "chart" || use === "manifest" || use === "values";
   const what = ((isOfAddon ? wholeKey : partOfKey).test(text) && "a private key") ||
     (!isOfAddon && awsKey.test(text) && "an AWS access key") ||
     (use === "values" && findPasswordValue(text)) ||
-    (use === "host" && findLoginLine(text));
+    (use === "host" && findLoginLine(text, logins)) ||
+    (use === "script" && findLoginLine(text, loginsInScripts));
   return what ? { what } : undefined;
 }
 
@@ -50,7 +53,8 @@ const secretName =
   "|(?:private|preshared|api|auth|secret|access)[_-]?key";
 
 /** Switches, timeouts, paths, variables and functions have such names too. */
-const harmlessValue = "[/$]|(?:yes|no|true|false|none|on|off|null|\\d{1,5})\\b|[\\w.]{1,80}\\(";
+const harmlessValue = "\\$|/[\\w./*%{}$-]*(?:[\\s\"';,:]|$)|(?:bearer|basic|token) +[\"']?\\$" +
+  "|(?:yes|no|true|false|none|on|off|null|\\d{1,5})\\b|[\\w.]{1,80}\\(";
 
 const loginInUrl = /:\/\/[^\s/:@]{1,200}:[^\s/@$]{1,200}@/;
 
@@ -65,10 +69,20 @@ const logins: readonly RegExp[] = [
   loginInUrl,
 ];
 
+/** A script also has such words in its messages and options, so only a variable with a fixed value counts. */
+const loginsInScripts: readonly RegExp[] = [
+  new RegExp(
+    `\\s\\w{0,80}(?:pass(?:word|wd|phrase)|token|(?:api|auth|secret|access)_?key|client_secret)=["']?` +
+      `(?!${harmlessValue})[^\\s"'$\`]{8,200}(?:["'\\s;]|$)`,
+    "i",
+  ),
+  loginInUrl,
+];
+
 /** The files of many packages have example passwords in their comments. */
-function findLoginLine(text: string): string | undefined {
+function findLoginLine(text: string, patterns: readonly RegExp[]): string | undefined {
   const index = text.split(/\r?\n/).findIndex((line) =>
-    !/^\s*[#;]/.test(line) && logins.some((pattern) => pattern.test(` ${line}`))
+    !/^\s*[#;]/.test(line) && patterns.some((pattern) => pattern.test(` ${line}`))
   );
   return index < 0 ? undefined : `a password or a key in line ${index + 1}`;
 }
@@ -97,9 +111,14 @@ function passwordsIn(value: unknown, path: readonly string[]): { key: string; va
   );
 }
 
+/** A path, a variable, a hash, a placeholder, a template, or an entry of a vault. */
+const reference = /^\/[\w./-]*$|^\$(?:[{(_]|[A-Z][A-Z\d_]*$|[\w-]+[.:$])|^<|\{\{|^(?:vault:|ref\+)/;
+
 /** Most values with such names only say where the secret is: in a Secret, a file, a variable or a vault. */
 function isPassword(value: string, path: readonly string[]): boolean {
-  if (/^[/$<]|\{\{|^(?:vault:|ref\+)|^(?:yes|no|true|false|none|on|off|undefined)?$/i.test(value)) {
+  const [, option, argument = ""] = /^--?([\w.-]+)=(.*)/.exec(value) ?? [];
+  if (option !== undefined) return isPassword(argument, [option]);
+  if (reference.test(value) || /^(?:yes|no|true|false|none|on|off|undefined)?$/i.test(value)) {
     return false;
   }
   if (loginInUrl.test(value)) return true;
@@ -110,7 +129,7 @@ function isPassword(value: string, path: readonly string[]): boolean {
   if (/pass(?:word|wd|phrase)$/i.test(key)) return value.length >= 4;
   // The name of a Secret has lowercase words with hyphens.
   return /(?:token|(?:api|access|secret)[_-]?key|client[_-]?secret)$/i.test(key) &&
-    /^(?=.*\d)\S{16,}$/.test(value) && !/^[a-z]+(?:[.-](?:[a-z]+\d?|\d+|k8s))+$/.test(value);
+    /^(?=.*\d)\S{12,}$/.test(value) && !/^[a-z]+(?:[.-](?:[a-z]+\d?|\d+|k8s))+$/.test(value);
 }
 
 /** The documents of a manifest that may have a Secret. To parse the others too would take seconds for a large one. */
@@ -134,6 +153,21 @@ function findSecretObject(text: string): string | undefined {
     }
   }
   return undefined;
+}
+
+function findPasswordVariable(text: string): string | undefined {
+  const [first] = passwordVariables(text);
+  return first && `a password or a token in the variable ${first.key.split(".").at(-1)}`;
+}
+
+/** Finds the passwords among the variables of the containers in a manifest. Only documents with such a name are parsed. */
+export function passwordVariables(text: string): { key: string; value: string }[] {
+  const name = /\bname"?: *["']?\w{0,80}(?:PASS(?:WORD|WD|PHRASE)|TOKEN|_KEY|_SECRET)\b/;
+  return text.split(/^---(?=\s)/m).filter((one) => name.test(one) && !encryptedWith(one))
+    .flatMap((one) => readDocuments(one, true).documents ?? []).flatMap(itemsOf)
+    .filter((object) => !isMarkedPublic(valueAt(object, ["metadata"])))
+    .flatMap((object) => passwordsIn(object, []))
+    .filter(({ key }) => /\.env\.\d+\.\w+$/.test(key));
 }
 
 /** Many published manifests have a Secret with empty values, which a controller fills. */
