@@ -45,7 +45,9 @@ export async function withDrainForecast(plan: Plan, cluster: LiveCluster): Promi
     };
   }
   const nodes = nodesForPods(cluster.spec.definition, workloads.nodes);
-  const risks = findDrainRisks(workloads, batches, nodes);
+  const leaving = draining.flatMap(({ effects = [] }) => effects)
+    .flatMap(({ kind, node }) => kind === "leave" ? node : []);
+  const risks = findDrainRisks(workloads, batches, nodes, leaving);
   const budgets = force ? [] : overriddenBudgets(risks);
   const forecast = {
     drainRisks: force ? risks.map((risk) => ({ ...risk, blocks: false })) : risks,

@@ -119,6 +119,17 @@ Deno.test("each command that drains stops before a budget that it cannot keep", 
   }
 });
 
+Deno.test("a budget cannot be kept if all nodes for its pods leave, one after another", async () => {
+  const cluster = await SimulatedCluster.install(undefined, {
+    workers: [machine("w0", 20), machine("w1", 21)],
+  });
+  const [first, second] = ["w0", "w1"].map((node) => guardedPod(node, "StatefulSet", 1));
+  const pods = `${valueAt(first, ["pods"])}`.replace("complete", `${valueAt(second, ["pods"])}`);
+  cluster.answers = { workloads: { ...first, pods } };
+  await cluster.succeed("reset", "w0", "--dry-run");
+  await assertNeedsOption(cluster, "reset", "w0", "w1");
+});
+
 Deno.test("a budget that the drain can keep needs no consent, and is never overridden", async () => {
   const cluster = await SimulatedCluster.install();
   cluster.answers = { workloads: guardedPod("w0", "StatefulSet", 1) };

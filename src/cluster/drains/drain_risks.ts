@@ -33,11 +33,13 @@ export type DrainRisk = DeepReadonly<z.infer<typeof drainRiskSchema>>;
  * Predicts what `kubectl drain` does with the pods that run now. Risks that stop it come first.
  * @param batches names of the nodes. Those of one batch are drained at the same time
  * @param places names of the nodes for applications. Without them, there is always one more
+ * @param leaving names of the drained nodes that do not come back
  */
 export function findDrainRisks(
   workloads: Workloads,
   batches: readonly (readonly string[])[],
   places?: readonly string[],
+  leaving: readonly string[] = [],
 ): DrainRisk[] {
   const { pods, volumes, deadNodes } = workloads;
   // Nothing is evicted from a dead node.
@@ -47,8 +49,10 @@ export function findDrainRisks(
   );
   const evicted = movable.filter(({ node }) => drained.has(node));
   const byClaim = new Map(volumes.map((volume) => [volume.claim, volume]));
+  // If no place stays, a budget loses the pods of all these nodes, although they are drained in turn.
+  const keepsPlace = places?.some((name) => !leaving.includes(name)) ?? true;
   return merged([
-    ...budgetRisks(workloads, evicted, batches, places),
+    ...budgetRisks(workloads, evicted, keepsPlace ? batches : [batches.flat()], places),
     ...evicted.filter(({ controller }) => controller === undefined).map((pod) => ({
       ...risk("no-controller", pod, "has no controller, so nothing would create it again"),
       blocks: true,
