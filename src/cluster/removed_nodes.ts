@@ -36,6 +36,14 @@ export function isRemoved(failures: ReadonlyMap<string, ConnectionError>, name: 
   return failures.get(name)?.failure === "removed";
 }
 
+/** A command for all nodes goes on without a removed one. But one that names it could not do what the user wants. */
+export function assertNoneRemoved(
+  failures: ReadonlyMap<string, ConnectionError>,
+  names: readonly string[],
+): void {
+  for (const name of names) if (isRemoved(failures, name)) throw failures.get(name);
+}
+
 /** Knows the removed nodes of a cluster, and refuses the login to them. */
 export class RemovedNodes {
   names: readonly string[];

@@ -27,6 +27,7 @@ import { type Controls, nodeByNode, type Rollout } from "./rollout/rollout.ts";
 import { splitIntoBatches } from "./sequence.ts";
 import type { Run } from "./stage_runs.ts";
 import { output } from "../cluster/facts/state_protocol.ts";
+import { assertNoneRemoved } from "../cluster/removed_nodes.ts";
 
 export const rebootPlanDocument = jsonDocument("RebootPlan", {
   commands: ["reboot"],
@@ -64,6 +65,7 @@ export function reboot(request: RebootRequest): Operation {
       return nodes;
     },
     async plan(cluster) {
+      assertNoneRemoved(cluster.runs.failures, request.names);
       const nodes = candidates(cluster.spec, request);
       const fields = await blameUnreachable(
         cluster,

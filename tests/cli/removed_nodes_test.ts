@@ -203,3 +203,12 @@ Deno.test("apply deletes the firewall rules for a machine that has left", async 
   );
   assert.match(await plan(), /rules .* firewalls[^]*m0/);
 });
+
+Deno.test("a command that names a removed node fails, instead of doing nothing", async () => {
+  const { cluster } = await withRemoved("w1");
+  for (const line of ["reboot w1", "reboot w0 w1", "upgrade w1", "certs renew w1 --force"]) {
+    const { stderr } = await cluster.fail(5, ...line.split(" "));
+    assert.match(stderr, /^error: "w1" was removed/m);
+    assert.deepEqual(cluster.runs, []);
+  }
+});

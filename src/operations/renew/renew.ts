@@ -40,6 +40,7 @@ import {
   renewalRuns,
   sortUnhealthyFirst,
 } from "./renew_certificates.ts";
+import { assertNoneRemoved } from "../../cluster/removed_nodes.ts";
 
 export const renewalPlanDocument = jsonDocument("RenewalPlan", {
   commands: ["certs renew", "apply", "adopt"],
@@ -79,6 +80,7 @@ export function renew({ names, force, forceQuorumLoss }: RenewRequest): Operatio
       return selectNodes(spec, names);
     },
     async plan(cluster) {
+      assertNoneRemoved(cluster.runs.failures, names);
       const { definition } = cluster.spec;
       const choices = { force, forceQuorumLoss: forceQuorumLoss !== undefined };
       await refreshGreetings(cluster);

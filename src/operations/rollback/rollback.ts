@@ -33,6 +33,7 @@ import { assertOldKubeletsStart } from "./later_settings.ts";
 import { oldScriptStages } from "./old_scripts.ts";
 import { planRollback, returningNodes } from "./plan_rollback.ts";
 import { rollBackWithSnapshot } from "./with_snapshot.ts";
+import { assertNoneRemoved } from "../../cluster/removed_nodes.ts";
 
 /** Without a choice of nodes, the definition must have the old versions, and the whole cluster gets them. */
 export function rollback(request: RollbackRequest): Operation {
@@ -45,12 +46,14 @@ export function rollback(request: RollbackRequest): Operation {
       if (isPartial(request) && request.selector === undefined) assertOnlyWorkers(nodes);
       return nodes;
     },
-    plan: (cluster) =>
-      blameUnreachable(
+    plan(cluster) {
+      assertNoneRemoved(cluster.runs.failures, request.names);
+      return blameUnreachable(
         cluster,
         candidates(cluster.spec, request),
         () => makePlan(cluster, request),
-      ),
+      );
+    },
   };
 }
 

@@ -41,6 +41,7 @@ import {
   type UpgradePlan,
 } from "./plan_upgrade.ts";
 import { openCheck } from "./upgrade_stage.ts";
+import { assertNoneRemoved } from "../../cluster/removed_nodes.ts";
 
 export type UpgradeRequest = Pace & NodeChoice & PreflightChoices & RehearsalChoice;
 
@@ -54,6 +55,7 @@ export function upgrade(request: UpgradeRequest): Operation {
       return allNodes(spec.definition);
     },
     plan(cluster) {
+      assertNoneRemoved(cluster.runs.failures, request.names);
       const needed = new Set([
         ...cluster.spec.definition.masters,
         ...candidates(cluster.spec, request),
