@@ -16,7 +16,7 @@ export function addResetCommand(program: Program, context: CommandContext): void
         "Reset a node before you remove it from the definition, because hakube needs the entry " +
         "to log in. If a node is unreachable or no longer in the definition, hakube removes it from " +
         "the cluster but cannot clean its machine.\n\n" +
-        "A removed node stays out until you name it: hakube install NODE",
+        "A removed node stays out until you name it in hakube install NODE.",
     )
     .argument("[nodes...]", "names of nodes")
     .option("--all", "reset all nodes and delete all data of the cluster")

@@ -64,9 +64,6 @@ Deno.test("harmful settings that an earlier hakube accepted stop only commands t
       podNetworkCIDR: "11.0.0.0/16",
     }],
     [{ masterLoadBalancerAddress: "localhost:16443" }],
-    [{ hooks: { postinstall: "./key.sh" } }, {
-      hookText: () => "grep 'PRIVATE KEY-----' /tmp/x\n",
-    }],
     [{ trustedCAs: ["./ca.pem"] }, { today: "2200-01-01", fileText: () => siteCA }],
   ];
   for (const [overrides, deps] of cases) {

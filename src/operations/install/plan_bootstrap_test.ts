@@ -159,7 +159,7 @@ Deno.test("planBootstrap() refuses a master whose etcd data belongs to another a
     etcdPeerUrl: "https://10.88.0.99:2380",
   } as const;
   const expected =
-    /^"m1" has the data of the etcd member at https:\/\/10.88.0.99:2380.*hakube reset DEFINITION m1/s;
+    /^"m1" has the data of the etcd member at https:\/\/10.88.0.99:2380.*hakube reset --rejoin DEFINITION m1/s;
   assertRefused(PreconditionError, expected, cluster({ ...running, m1: moved }));
   planBootstrap(cluster({ ...running, m1: { ...master, etcdPeerUrl: "https://10.88.0.11:2380" } }));
   // Other nodes can still be installed.

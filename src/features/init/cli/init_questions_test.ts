@@ -124,9 +124,9 @@ Deno.test("init keeps your answers if the new SSH key cannot be copied", async (
   assert.match(stderr, /hint: your answers are saved; to continue with them: hakube init\n/);
   const anyway = await runInit([], {}, { prompter: typingPrompter([...typed, "yes"]), ssh });
   assert.deepEqual([anyway.code, anyway.added], [0, [
+    ".gitignore",
     "cluster.yaml",
     "hakube.schema.json",
-    ".gitignore",
   ]]);
   assert.doesNotMatch(await textOf(anyway.files, "cluster.yaml"), /sshLoginKey/);
 });
