@@ -95,6 +95,7 @@ Deno.test("the hint that moves data to a disk stops only programs that the machi
       modules: [],
       sysctl: {},
       files: [],
+      secretFiles: [],
       mounts: [mount],
     };
     const findings = new NodeFindings("m0");

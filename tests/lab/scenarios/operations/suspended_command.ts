@@ -31,8 +31,8 @@ export async function suspendCommand(sleeper: TeamMember, colleague: TeamMember)
 }
 
 /** It asks on the machine itself, because a short script ends between two questions from outside. */
-function untilTrue(machine: string, condition: string): Promise<void> {
-  return until(240, condition, async () => {
+async function untilTrue(machine: string, condition: string): Promise<void> {
+  await until(240, condition, async () => {
     const loop = `until ${condition} 2>/dev/null; do sleep 0.05; done`;
     const { code } = await onMachine(machine, "timeout", "60", "sh", "-c", loop);
     return code === 0 ? undefined : "not yet";
