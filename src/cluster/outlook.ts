@@ -73,6 +73,10 @@ export async function readOutlook(cluster: LiveCluster): Promise<Outlook> {
     observe(cluster, { metrics, charts }),
     readRecords(cluster),
   ]);
+  // A machine that will become a master has no API server yet.
+  const serving = namesOf(masters).filter((name) =>
+    cluster.runs.nodes.get(name)?.greeting.controlPlane !== false
+  );
   const requested = [...seen.metrics.values()].flatMap((lines) => lines ?? []).flatMap((line) =>
     removedInMetric(line, version)
   );
@@ -84,9 +88,7 @@ export async function readOutlook(cluster: LiveCluster): Promise<Outlook> {
     removedApis: [...new Map(used.map((one) => [JSON.stringify(one), one])).values()],
     excludingCharts: knownOr(seen.charts, []).flatMap((line) => excludingChart(line, version)),
     unread: [
-      ...namesOf(masters).filter((name) => !seen.metrics.get(name)).map((name) =>
-        `the metrics of ${name}`
-      ),
+      ...serving.filter((name) => !seen.metrics.get(name)).map((name) => `the metrics of ${name}`),
       ...linesIf([seen.charts.kind !== "known", charts.title], [
         records === undefined,
         "the objects of the add-ons",
