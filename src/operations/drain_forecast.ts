@@ -45,9 +45,7 @@ export async function withDrainForecast(plan: Plan, cluster: LiveCluster): Promi
     };
   }
   const nodes = nodesForPods(cluster.spec.definition, workloads.nodes);
-  const leaving = draining.flatMap(({ effects = [] }) => effects)
-    .flatMap(({ kind, node }) => kind === "leave" ? node : []);
-  const risks = findDrainRisks(workloads, batches, nodes, leaving);
+  const risks = findDrainRisks(workloads, batches, nodes, draining.flatMap(leavingNodes));
   const budgets = force ? [] : overriddenBudgets(risks);
   const forecast = {
     drainRisks: force ? risks.map((risk) => ({ ...risk, blocks: false })) : risks,
@@ -81,6 +79,10 @@ export async function withDrainForecast(plan: Plan, cluster: LiveCluster): Promi
 
 function drainsOf({ runs }: Stage): readonly (readonly string[])[] {
   return procedureOf(runs).drains ?? [];
+}
+
+function leavingNodes({ effects = [] }: Stage): string[] {
+  return effects.filter(({ kind }) => kind === "leave").map(({ node }) => node);
 }
 
 /** Names the nodes that get a NoExecute taint. Kubernetes deletes their pods, and asks no budget. */

@@ -201,7 +201,7 @@ const table: readonly (readonly [object, string | undefined, string[], string])[
     { ...upgrade, ...flag },
     "m2",
     [],
-    `${removal} rehearse apply_settings ${upgraded} node cluster node cluster ${renewal}`,
+    `${removal} rehearse apply_settings ${upgraded} allow_return node cluster node cluster ${renewal}`,
   ],
   [{ masters }, "m2", ["--remove-nodes"], `${removal} node cluster node cluster`],
 ];
