@@ -13,7 +13,7 @@ async function init(option: string, stdin: string): Promise<string | undefined> 
   const { code, stderr, added, files } = result;
   assert.ok([0, 2, 3].includes(code), stderr);
   assertPrintable(stderr);
-  assert.deepEqual(added, code === 0 ? ["cluster.json", ".gitignore"] : []);
+  assert.deepEqual(added, code === 0 ? [".gitignore", "cluster.json"] : []);
   return code === 0 ? stderr + await textOf(files) : undefined;
 }
 

@@ -80,6 +80,11 @@ class Member extends Clone {
   /** Renders, and follows the hints until that works. */
   async render(options = ""): Promise<void> {
     let { code, stderr } = await this.run(`render${options}`);
+    const copy = code === 0 ? undefined : /cp -R .*/.exec(stderr)?.[0];
+    if (copy !== undefined) {
+      await new Clone(Deno.cwd()).shell(copy);
+      ({ code, stderr } = await this.run(`render${options}`));
+    }
     for (let attempt = 0; code !== 0 && attempt < 3; attempt++) {
       const hinted = [...stderr.matchAll(/hakube render \S+( --(?:merge|take)-secrets.*)/g)].map((
         [, flags],

@@ -72,7 +72,8 @@ function fits(cell: Cell, { code, output }: Result, healthy: Result, state: Dama
   const hasFailed = code === exitCodes["check-failed"] || code === exitCodes.connection;
   const hasError = /^error: /m.test(output);
   // A command that leaves a node out does its work, but does not exit with 0.
-  const goesOn = code === healthy.code || hasFailed && !hasError && state.unreachable !== undefined;
+  const goesOn = code === healthy.code ||
+    hasFailed && !hasError && (state.unreachable ?? state.removed) !== undefined;
   switch (cell) {
     case "reports":
       return !hasError && state.words.test(output);

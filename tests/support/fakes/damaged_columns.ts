@@ -93,7 +93,7 @@ export async function* preparedColumns(): AsyncGenerator<PreparedColumn> {
       const healthy = await run({});
       const noticed = damagedStates.filter((state) =>
         changedRequests(installed, state).some((one) => cluster.requests.includes(one)) ||
-        state.unreachable?.some((node) => cluster.logins.includes(node))
+        (state.unreachable ?? state.removed)?.some((node) => cluster.logins.includes(node))
       );
       yield { name, group, cluster, healthy, noticed, run };
     }

@@ -1,4 +1,6 @@
+import assert from "node:assert/strict";
 import { clusterSettings } from "../../../src/assets/cluster_settings.ts";
+import { RemovedNodes } from "../../../src/cluster/removed_nodes.ts";
 import type { ClusterSpec } from "../../../src/spec/spec.ts";
 import { certificateEnding } from "../samples/node_certificate.ts";
 import {
@@ -32,6 +34,8 @@ export interface DamagedState {
   /** Changes the files, services and settings of a node, or what the cluster stores. */
   readonly damages?: readonly Damage[];
   readonly unreachable?: readonly string[];
+  /** Nodes to which hakube does not log in, because they were removed. */
+  readonly removed?: readonly string[];
   /** The runs that end it, such as `w0 node`, or `m0 forget w0` for a reset. Without any, it needs a person. */
   readonly curedBy?: RegExp;
   readonly cells: Readonly<Record<Group, Cell>>;
@@ -362,6 +366,13 @@ const workerStates: readonly DamagedState[] = [
     except: { "apply of a setting": "reports", "rotate ca": "refuses", "rollback": "reports" },
   },
   {
+    title: "a worker was removed, but is still in the definition",
+    rules: ["node-removed"],
+    words: /w0.* was removed from the cluster/,
+    removed: ["w0"],
+    cells: { ...harmless, apply: "reports" },
+  },
+  {
     title: "a worker has got a new address",
     curedBy: /forget w0/,
     rules: ["node-address", "pod-network-not-ready"],
@@ -517,7 +528,7 @@ export function changedRequests(
 export function damage(
   cluster: SimulatedCluster,
   installed: ClusterSpec,
-  { answers = [], damages = [], unreachable = [] }: Partial<DamagedState>,
+  { answers = [], damages = [], unreachable = [], removed = [] }: Partial<DamagedState>,
 ): void {
   const healthy = healthyAnswer(installed, "m0");
   const changed = <Part extends Readonly<Record<string, string | undefined>>>(part: Part): Part =>
@@ -552,4 +563,9 @@ export function damage(
   for (const one of damages) cluster.damages.add(one);
   cluster.unreachable.clear();
   for (const name of unreachable) cluster.unreachable.add(name);
+  for (const [name, { failure }] of cluster.failedLogins) {
+    if (failure === "removed") cluster.failedLogins.delete(name);
+  }
+  const bans = new RemovedNodes({ removedNodes: [...removed] });
+  for (const name of removed) cluster.failedLogins.set(name, bans.refusal(name) ?? assert.fail());
 }
