@@ -1,4 +1,4 @@
-import { X509Certificate } from "node:crypto";
+import { type KeyObject, X509Certificate } from "node:crypto";
 import { join } from "node:path";
 import { certificateBlocks } from "../definition/certificates.ts";
 import { AssetsError } from "../errors.ts";
@@ -57,5 +57,8 @@ export function assertSeparateCAs(
 function accepts(trusted: CAFile, other: CAFile): boolean {
   const ca = new X509Certificate(trusted.pem);
   const { publicKey, issuer, subject } = new X509Certificate(other.pem);
-  return publicKey.equals(ca.publicKey) || (issuer !== subject && issuer === ca.subject);
+  // `KeyObject.equals()` is missing in the oldest Deno that hakube supports.
+  const textOf = (key: KeyObject): string => `${key.export({ type: "spki", format: "pem" })}`;
+  return textOf(publicKey) === textOf(ca.publicKey) ||
+    (issuer !== subject && issuer === ca.subject);
 }
