@@ -58,7 +58,9 @@ Deno.test("add-ons come from repositories, registries and directories", async (t
     await site.edit(/1\.0\.0/g, "1.1.0+b1");
     await site.hakube("render");
     await expectAll(/has the wrong checksum: shop 1.1.0\+b1 .*addons pin[^]*exit 1/);
-    await site.hakube("addons pin");
+    // After the render, a new version looks like a replaced file.
+    await site.hakube("addons pin", 7);
+    await site.hakube(`addons pin ${all.join(" ")}`);
     await site.hakube("render");
     await expectAll(/text: two[^]*exit 0/);
   });
