@@ -13,6 +13,7 @@ const keyTests = [
   "src/assets/pki",
   "src/assets/renew_leaves_test.ts",
   "src/assets/rotate_shared_keys_test.ts",
+  "src/assets/trusted_cas_test.ts",
   "tests/slow/online/package/key_types_test.ts",
 ];
 
